@@ -9,6 +9,7 @@
 
 mod builtin;
 mod changed;
+mod correction_trial;
 pub mod file;
 pub mod limits;
 pub mod locate;
@@ -16,15 +17,18 @@ mod misplaced_settings;
 mod model;
 pub mod path;
 pub mod problem;
+mod proposed_corrections;
 mod protocol;
 pub mod read;
 pub(crate) mod resolve;
 mod rules;
 pub mod schema;
+mod schema_alternative;
 mod schema_validator;
 pub mod systems;
 pub mod terms;
 pub mod units;
+mod unmodelled_settings;
 mod what_if;
 
 pub use crate::action::ClientSpec;

@@ -1,5 +1,8 @@
 //! Bad presets in, drawn problems out: every kind of mistake says what, where, and what to try.
 
+#[path = "bad_presets/corrections.rs"]
+mod corrections;
+
 use std::fmt::Write as _;
 
 use laggard::scenario::{Scenario, problem::RenderStyle};

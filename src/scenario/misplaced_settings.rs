@@ -3,14 +3,17 @@
 use std::collections::BTreeSet;
 use std::collections::VecDeque;
 
-use serde_json::{Map, Value as Json};
+use serde_json::Value as Json;
+
+use super::path::DocumentPath;
 
 /// Other words for settings, and the settings that they may mean, the likeliest first.
 const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["nodes", "servers", "machines", "hosts"], &["replicas"]),
     (&["users", "people"], &["clients"]),
     (&["name", "heading"], &["title"]),
-    (&["description", "summary", "text"], &["about", "say"]),
+    (&["description", "summary"], &["about", "note"]),
+    (&["text", "content"], &["value", "say", "about"]),
     (&["steps", "story", "actions", "events"], &["script"]),
     (&["initial", "values", "store", "database"], &["data"]),
     (&["expectations", "assertions", "tests"], &["expect"]),
@@ -19,7 +22,9 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["correct", "right", "solution"], &["answer"]),
     (&["tell", "speak", "print", "show"], &["say"]),
     (&["assert", "check", "verify"], &["claim"]),
-    (&["wait", "sleep", "delay", "ping"], &["pause", "latency"]),
+    (&["wait", "sleep"], &["pause", "after", "latency"]),
+    (&["delay", "ping"], &["latency", "pause", "after"]),
+    (&["acks", "write_concern"], &["acks", "write"]),
     (&["lag"], &["latency"]),
     (&["wait_until", "wait_for"], &["until"]),
     (&["put", "update", "w"], &["write"]),
@@ -43,6 +48,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("lesson", "lesson: {minutes: 5, predict: what a read returns, rule: Ask more than half.}"),
     ("minutes", "minutes: 5"),
     ("replicas", "replicas: [oslo, lima]"),
+    ("replication", "replication: {primary: {}}"),
     ("clients", "clients: [{name: ann, at: oslo}, {name: ben, at: lima}]"),
     ("data", "data: {color: blue}"),
     ("script", "script: [{say: Hello}, {isolate: lima}]"),
@@ -66,12 +72,8 @@ pub(super) fn example(setting: &str) -> Option<&'static str> {
     EXAMPLES.iter().find(|(name, _)| *name == setting).map(|(_, example)| *example)
 }
 
-/// The setting of this map that an unknown word probably means.
-pub(super) fn known_synonym(written: &str, known: &Map<String, Json>) -> Option<&'static str> {
-    synonyms(written).find(|name| known.contains_key(*name))
-}
-
-fn synonyms(written: &str) -> impl Iterator<Item = &'static str> {
+/// The settings that an unknown word may mean, the likeliest first.
+pub(super) fn synonyms(written: &str) -> impl Iterator<Item = &'static str> {
     let written = written.to_lowercase().replace(['-', ' '], "_");
     let row = SYNONYMS.iter().find(|(words, _)| words.contains(&written.as_str()));
     row.into_iter().flat_map(|(_, names)| names.iter().copied())
@@ -91,10 +93,36 @@ enum SchemaSegment {
 }
 
 impl SettingLocation {
-    /// The nearest place of a setting or synonym below a part of the schema.
-    pub(super) fn of(written: &str, below: &Json, root: &Json) -> Option<Self> {
-        let home = |name: &str| Some(Self { path: find_path(name, below, root)?, name: name.to_owned() });
-        home(written).or_else(|| synonyms(written).find_map(home))
+    /// The nearest place of a setting or synonym below a part of the schema. Of several that are equally near: the one in
+    /// the `set` of a step, or else the only one whose map `is_written` in the file.
+    pub(super) fn of(
+        written: &str,
+        (below, root): (&Json, &Json),
+        is_written: impl Fn(&Self) -> bool,
+    ) -> Option<Self> {
+        let home = |name: &str| {
+            let paths = find_paths(name, below, root).into_iter();
+            let mut found: Vec<Self> = paths.map(|path| Self { path, name: name.to_owned() }).collect();
+            let set = found.iter().position(|home| home.path == [SchemaSegment::Key("set".to_owned())]);
+            if set.is_none() && found.len() > 1 {
+                found.retain(&is_written);
+            }
+            let one = set.or((found.len() == 1).then_some(0))?;
+            Some(found.swap_remove(one))
+        };
+        // These settings describe the map in which they stand: a `name` deep in the file is not the preset's title.
+        let mut meanings =
+            synonyms(written).filter(|name| !["title", "about", "note", "after"].contains(name));
+        home(written).or_else(|| meanings.find_map(home))
+    }
+
+    /// The path of the setting in a file, where the part of the schema stands at `base`. A list gets a new item.
+    pub(super) fn target(&self, base: &DocumentPath) -> DocumentPath {
+        let map = self.path.iter().fold(base.clone(), |path, turn| match turn {
+            SchemaSegment::Key(key) => path.key(key),
+            SchemaSegment::Item => path.index(usize::MAX),
+        });
+        map.key(&self.name)
     }
 
     /// A sentence with an example, in which the setting has this value.
@@ -115,9 +143,8 @@ impl SettingLocation {
     }
 }
 
-/// The shortest path from a part of the schema down to a setting of this name. `None` if several are equally short, unless
-/// one is in the `set` of a step.
-fn find_path(name: &str, below: &Json, root: &Json) -> Option<Vec<SchemaSegment>> {
+/// The shortest paths from a part of the schema down to a setting of this name.
+fn find_paths(name: &str, below: &Json, root: &Json) -> Vec<Vec<SchemaSegment>> {
     let mut seen = BTreeSet::new();
     let mut next = VecDeque::from([(below, Vec::new())]);
     let mut found: Vec<Vec<SchemaSegment>> = Vec::new();
@@ -148,9 +175,7 @@ fn find_path(name: &str, below: &Json, root: &Json) -> Option<Vec<SchemaSegment>
             }
         }
     }
-    let set = found.iter().position(|way| *way == [SchemaSegment::Key("set".to_owned())]);
-    let one = set.or((found.len() == 1).then_some(0))?;
-    Some(found.swap_remove(one))
+    found
 }
 
 #[cfg(test)]
@@ -174,7 +199,7 @@ mod tests {
         for (setting, example) in EXAMPLES {
             let text = match *setting {
                 "minutes" => format!("{world}lesson: {{{example}, predict: P, rule: R}}\n"),
-                "replicas" => format!("cluster: {{{example}}}\n"),
+                "replicas" | "replication" => format!("cluster: {{{example}}}\n"),
                 "clients" => format!("cluster: {{replicas: [oslo, lima]}}\n{example}\n"),
                 "data" => format!("{example}\n"),
                 "lesson" | "script" | "expect" => format!("{world}{example}\n"),
@@ -190,8 +215,9 @@ mod tests {
     #[test]
     fn a_setting_is_found_where_it_belongs() {
         let schema = schema();
-        let told =
-            |written: &str| SettingLocation::of(written, &schema, &schema).map(|home| home.suggestion("1"));
+        let told = |written: &str| {
+            SettingLocation::of(written, (&schema, &schema), |_| false).map(|home| home.suggestion("1"))
+        };
         for (written, home) in [
             ("replicas", "cluster: {replicas: 1}"),
             ("nodes", "cluster: {replicas: 1}"),

@@ -40,6 +40,14 @@ impl DocumentPath {
         self.0.split_last().map(|(_, rest)| Self(rest.to_vec()))
     }
 
+    /// The keys on the way, without the positions in lists.
+    pub fn keys(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().filter_map(|segment| match segment {
+            PathSegment::Key(key) => Some(&**key),
+            PathSegment::Index(_) => None,
+        })
+    }
+
     fn child(&self, segment: PathSegment) -> Self {
         let mut longer = self.clone();
         longer.0.push(segment);

@@ -2,10 +2,13 @@
 //!
 //! A problem is a mistake of the user, never a bug of the program.
 
+mod correction;
 mod document_error;
 mod render;
 mod report;
 
+pub use correction::{CorrectedValue, Correction, Corrections};
+pub(super) use document_error::suggestion;
 pub use document_error::{
     DocumentError, DocumentErrors, MAX_PROBLEMS, SourceFile, SourceRange, nearest, quoted,
 };

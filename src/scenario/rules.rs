@@ -113,17 +113,3 @@ static TESTS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     let measures = ["available", "time_to_consistency", "elapsed", "upholds", "violated"];
     [&places[..], &counts, &measures, &["all", "any", "not"]].concat()
 });
-
-/// True for settings that are planned: their error says so.
-pub(super) fn is_planned(map: &str, key: &str) -> bool {
-    let keys: &[&str] = match map {
-        "Preset" => &["lesson"],
-        "ClusterConfig" => &["zones", "durability"],
-        "NetworkConfig" | "LinkConfig" => &["bandwidth"],
-        "DistributionConfig" => &["fit"],
-        "StepConfig" => &["aside", "vote"],
-        "ConditionFields" => &["actions", "side"],
-        _ => &[],
-    };
-    keys.contains(&key)
-}

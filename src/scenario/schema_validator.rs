@@ -10,14 +10,16 @@ use serde_json::Value as Json;
 use serde_yaml::Value;
 
 use super::locate::{LocatedValue, MapEntry, NodeContent};
-use super::misplaced_settings::{self, SettingLocation};
-use super::path::{BorrowedPath, DocumentPath, PathRef, PathSegment};
-use super::problem::{ErrorCollector, nearest, quoted};
-use super::rules::{KeyConstraint, constraints, is_planned};
+use super::path::{BorrowedPath, PathRef, PathSegment};
+use super::problem::{Corrections, ErrorCollector, quoted};
+use super::proposed_corrections::{for_unknown_key, for_wrong_value};
+use super::rules::{KeyConstraint, constraints};
+use super::schema_alternative::SchemaAlternative;
 use super::units::{
     UnitError, parse_drift, parse_duration, parse_duration_or_off, parse_rate, parse_share,
     parse_signed_duration, parse_size,
 };
+use super::unmodelled_settings::unmodelled_help;
 
 /// Reports every value of the document that does not fit `schema`.
 pub(super) fn check(schema: &Json, report: &mut ErrorCollector<'_>) {
@@ -29,22 +31,11 @@ pub(super) fn check(schema: &Json, report: &mut ErrorCollector<'_>) {
     );
 }
 
-/// A longer value is left out of an example.
-const MAX_SHOWN: usize = 40;
-
 struct SchemaValidator<'a, 'b> {
     root: &'a Json,
     report: &'a mut ErrorCollector<'b>,
     /// The forms of each part of the schema so far: a long script needs the same parts again and again.
     cache: BTreeMap<*const Json, Rc<[SchemaAlternative<'a>]>>,
-}
-
-/// One way in which a value may be written.
-#[derive(Clone, Copy)]
-struct SchemaAlternative<'a> {
-    /// The definition's name; the root's title otherwise.
-    name: &'a str,
-    schema: &'a Json,
 }
 
 impl<'a> SchemaValidator<'a, '_> {
@@ -113,7 +104,7 @@ impl<'a> SchemaValidator<'a, '_> {
                 self.check_value(*value, schema, &path);
             } else {
                 strangers = true;
-                self.report_unknown_key(key, form, known, &path);
+                self.report_unknown_key(key, form, &path);
             }
         }
         // A misspelt setting would also count as a missing one.
@@ -135,41 +126,18 @@ impl<'a> SchemaValidator<'a, '_> {
         }
     }
 
-    fn report_unknown_key(
-        &mut self,
-        key: &str,
-        form: SchemaAlternative<'_>,
-        known: Option<&serde_json::Map<String, Json>>,
-        path: PathRef,
-    ) {
+    fn report_unknown_key(&mut self, key: &str, form: SchemaAlternative<'_>, path: PathRef) {
         if self.report.is_full() {
             return;
         }
-        if is_planned(form.name, key) {
-            self.report.add_at_key(path, format!("{} is not supported yet", quoted(key)));
+        if let Some(help) = unmodelled_help(key) {
+            self.report.add_at_key(path, format!("{} is not modelled", quoted(key))).help =
+                Some(help.to_owned());
             return;
         }
-        let valid: Vec<&str> = known.into_iter().flat_map(|known| known.keys().map(String::as_str)).collect();
-        let meant = known.and_then(|known| misplaced_settings::known_synonym(key, known));
-        let help = match (meant, nearest(key, valid.iter().copied())) {
-            (Some(name), _) => Some(format!("here it is called {}", quoted(name))),
-            (None, Some(_)) => None,
-            (None, None) => self.location_help(key, form, &path.path()),
-        };
-        let problem = self.report.add_at_key(path, format!("unknown setting {}", quoted(key)));
-        *problem = match help {
-            Some(help) => problem.clone().help(help),
-            None => problem.clone().did_you_mean(key, valid.iter().copied()),
-        };
-    }
-
-    /// Help for a setting in the wrong place.
-    fn location_help(&self, key: &str, form: SchemaAlternative<'_>, path: &DocumentPath) -> Option<String> {
-        let below = SettingLocation::of(key, form.schema, self.root);
-        let home = below.or_else(|| SettingLocation::of(key, self.root, self.root))?;
-        let written = self.report.document().source_text(path).unwrap_or_default();
-        let is_short = written.len() <= MAX_SHOWN && !written.contains('\n');
-        Some(home.suggestion(if is_short { written } else { "\u{2026}" }))
+        let corrections =
+            for_unknown_key((key, &path.path()), (form.schema, self.root), self.report.document());
+        self.report.add_at_key(path, format!("unknown setting {}", quoted(key))).offer(corrections);
     }
 
     fn check_required(&mut self, present: &[&str], form: SchemaAlternative<'_>, path: PathRef) {
@@ -325,10 +293,8 @@ impl<'a> SchemaValidator<'a, '_> {
         path: PathRef,
     ) {
         let help = description(schema).or_else(|| forms.first().and_then(|form| description(form.schema)));
-        let shown = example(content, forms, path);
         let help = match path.path().0.last() {
             None => Some("a preset is a map of settings, such as `title: Split brain`".to_owned()),
-            _ if shown.is_some() => shown.map(|example| format!("write it like this: `{example}`")),
             Some(PathSegment::Key(name)) => help.map(|text| format!("{}: {text}", quoted(name))),
             Some(PathSegment::Index(_)) => help,
         };
@@ -337,14 +303,11 @@ impl<'a> SchemaValidator<'a, '_> {
             problem.help = error.help().or(help);
             return;
         }
-        let choices: Vec<&str> = forms.iter().flat_map(SchemaAlternative::choices).collect();
-        if let (NodeContent::Scalar(Value::String(text)), false) = (content, choices.is_empty()) {
-            let problem = self.report.add_at_value(path, format!("{} is not a choice here", quoted(text)));
-            *problem = problem.clone().did_you_mean(text, choices.iter().copied());
-            if let (None, Some(shown)) = (nearest(text, choices.iter().copied()), shown) {
-                problem.help =
-                    problem.help.take().map(|help| format!("{help}; or write it like this: `{shown}`"));
-            }
+        let corrections = Corrections { otherwise: help, ..for_wrong_value(content, forms, &path.path()) };
+        if let (NodeContent::Scalar(Value::String(text)), false) = (content, corrections.choices.is_empty()) {
+            self.report
+                .add_at_value(path, format!("{} is not a choice here", quoted(text)))
+                .offer(corrections);
             return;
         }
         let mut expected: Vec<&str> = Vec::new();
@@ -355,8 +318,12 @@ impl<'a> SchemaValidator<'a, '_> {
         }
         let message =
             format!("expected {}, found {}", expected.join(" or "), self.describe_found(content, path));
-        let hint = self.syntax_hint(content, forms, path).map(str::to_owned);
-        self.report.add_at_value(path, message).help = hint.or(help);
+        let hint = self.syntax_hint(content, forms, path);
+        let problem = self.report.add_at_value(path, message);
+        match hint {
+            Some(hint) => problem.help = Some(hint.to_owned()),
+            None => problem.offer(corrections),
+        }
     }
 
     /// Help for common slips that change the kind of a value.
@@ -405,82 +372,6 @@ impl<'a> SchemaValidator<'a, '_> {
             NodeContent::Scalar(_) => written(),
         }
     }
-}
-
-impl<'a> SchemaAlternative<'a> {
-    fn has_type(&self, kind: &str) -> bool {
-        self.schema.get("type").and_then(Json::as_str) == Some(kind)
-    }
-
-    /// The words that may be written.
-    fn choices(&self) -> impl Iterator<Item = &'a str> + use<'a> {
-        let many = self.schema.get("enum").and_then(Json::as_array).into_iter().flatten();
-        many.chain(self.schema.get("const")).filter_map(Json::as_str)
-    }
-
-    fn accepts_scalar(&self, value: &Value) -> bool {
-        let mut choices = self.choices().peekable();
-        if choices.peek().is_some() {
-            return value.as_str().is_some_and(|text| choices.any(|choice| choice == text));
-        }
-        match self.schema.get("type").and_then(Json::as_str) {
-            // YAML takes `1` and `true` for other things; where only text can stand, they are text.
-            Some("string") => !value.is_null(),
-            Some("integer") => value.is_u64(),
-            Some("number") => value.as_f64().is_some_and(f64::is_finite),
-            Some("boolean") => value.is_bool(),
-            _ => false,
-        }
-    }
-
-    fn is_value(&self) -> bool {
-        matches!(self.schema.get("x-unit").and_then(Json::as_str), Some("value" | "outcome"))
-    }
-
-    fn noun(&self) -> &'static str {
-        if self.choices().next().is_some() {
-            return "a word";
-        }
-        let unit = self.schema.get("x-unit").and_then(Json::as_str);
-        match unit.or_else(|| self.schema.get("type").and_then(Json::as_str)) {
-            Some("duration" | "signed-duration") => "a duration",
-            Some("duration-or-off") => "a duration, or `off`",
-            Some("share") => "a share",
-            Some("size") => "a number of bytes",
-            Some("rate") => "a rate",
-            Some("drift") => "a clock drift",
-            Some("value") => "text or a whole number",
-            Some("outcome") => "text, a whole number or null",
-            Some("nothing") => "nothing",
-            Some("object") => "a map",
-            Some("array") => "a list",
-            Some("string") => "text",
-            Some("integer") => "a whole number",
-            Some("number") => "a number",
-            Some("boolean") => "true or false",
-            _ => "something else",
-        }
-    }
-}
-
-/// An example of the setting at `path`; or of the setting that was written as a bare word in its place.
-fn example(content: &NodeContent, forms: &[SchemaAlternative<'_>], path: PathRef) -> Option<&'static str> {
-    let is_setting = |word: &str| {
-        let of = |form: &SchemaAlternative<'_>| {
-            form.schema.get("properties").is_some_and(|known| known.get(word).is_some())
-        };
-        forms.iter().any(of)
-    };
-    if let NodeContent::Scalar(Value::String(word)) = content
-        && is_setting(word)
-    {
-        return misplaced_settings::example(word);
-    }
-    let named = |segment: &PathSegment| match segment {
-        PathSegment::Key(key) => Some(key.clone()),
-        PathSegment::Index(_) => None,
-    };
-    misplaced_settings::example(&path.path().0.iter().rev().find_map(named)?)
 }
 
 fn description(schema: &Json) -> Option<String> {

@@ -2,7 +2,7 @@
 
 use strsim::damerau_levenshtein;
 
-use super::super::path::DocumentPath;
+use super::{super::path::DocumentPath, correction::Corrections};
 
 /// After this many problems a file is not looked at any further.
 pub const MAX_PROBLEMS: usize = 100;
@@ -64,12 +64,20 @@ pub struct DocumentError {
     pub range: Option<SourceRange>,
     /// Another place that matters, and why: "first set here".
     pub related: Option<(SourceRange, String)>,
+    /// The changes that `help` chooses from, until they have been tried.
+    pub corrections: Option<Box<Corrections>>,
 }
 
 impl DocumentError {
     /// A problem without place or help.
     pub fn new(path: DocumentPath, message: impl Into<String>) -> Self {
-        Self { path, message: message.into(), help: None, range: None, related: None }
+        Self { path, message: message.into(), help: None, range: None, related: None, corrections: None }
+    }
+
+    /// Helps with the likeliest of the `corrections`, and keeps all for a trial.
+    pub fn offer(&mut self, corrections: Corrections) {
+        self.help = corrections.help(|_| None);
+        self.corrections = Some(Box::new(corrections));
     }
 
     /// The same, at a place.
@@ -122,6 +130,10 @@ impl DocumentErrors {
         &self.list
     }
 
+    pub fn list_mut(&mut self) -> &mut [DocumentError] {
+        &mut self.list
+    }
+
     /// The file concerned.
     pub const fn source(&self) -> &SourceFile {
         &self.source
@@ -158,7 +170,10 @@ pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> O
 }
 
 /// "did you mean `latency`?", or the whole list if no name is near and the list is short.
-fn suggestion<'a>(written: &str, valid: impl IntoIterator<Item = &'a str> + Clone) -> Option<String> {
+pub(in crate::scenario) fn suggestion<'a>(
+    written: &str,
+    valid: impl IntoIterator<Item = &'a str> + Clone,
+) -> Option<String> {
     if let Some(near) = nearest(written, valid.clone()) {
         return Some(format!("did you mean `{near}`?"));
     }

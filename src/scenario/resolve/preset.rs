@@ -12,6 +12,7 @@ use crate::{
     data::ConflictResolution,
     scenario::{
         Expectation, Scenario,
+        correction_trial::try_corrections,
         file::{Preset, ReadStep, StepConfig, WorkloadKeys},
         limits::{MAX_EXPECTATIONS, MAX_KEY_LENGTH, MAX_KEYS, MAX_STEPS},
         locate::DocumentTree,
@@ -29,15 +30,23 @@ const DEFAULT_KEY: &str = "x";
 impl Scenario {
     /// The scenario of the preset `text`, which is called `name` in problems.
     pub fn from_text(name: &str, text: &[u8]) -> Result<Self, DocumentErrors> {
-        let (preset, locations) = read_text(name, text)?;
-        resolve(&preset, &locations)
+        load(name, text).map_err(with_tried_help)
     }
 
     /// The scenario of the preset in the file at `path`; `-` is standard input.
     pub fn from_path(path: &FilePath) -> Result<Self, DocumentErrors> {
-        let (preset, locations) = read_path(path)?;
+        let (preset, locations) = read_path(path).map_err(with_tried_help)?;
         resolve(&preset, &locations)
     }
+}
+
+fn load(name: &str, text: &[u8]) -> Result<Scenario, DocumentErrors> {
+    let (preset, locations) = read_text(name, text)?;
+    resolve(&preset, &locations)
+}
+
+fn with_tried_help(errors: DocumentErrors) -> DocumentErrors {
+    try_corrections(errors, |text| load("", text).err())
 }
 
 fn resolve(preset: &Preset, locations: &DocumentTree) -> Result<Scenario, DocumentErrors> {
