@@ -3,12 +3,14 @@
 //! interprets the operations.
 
 mod edn;
+mod etcd;
 mod jepsen;
 mod json;
 mod pair;
 mod place;
 mod read;
 mod recording;
+mod transaction;
 
 pub use place::HistoryParseError;
 pub use read::{build_history, parse_value, read};

@@ -10,8 +10,8 @@ mod sort;
 mod term;
 
 pub use operations::{
-    History, HistoryOutcome, ObjectAction, ObjectHistory, ObjectModel, Operation, OutcomeCounts,
-    RecordedOperation, SourceLines,
+    History, HistoryOutcome, InitialState, ObjectAction, ObjectHistory, ObjectModel, Operation,
+    OutcomeCounts, RecordedOperation, SourceLines,
 };
 pub use sort::{KeyLocation, UnsupportedOperation};
 pub use term::{HistoryValue, shortened};

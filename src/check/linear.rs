@@ -4,11 +4,14 @@
 //! ```text
 //! parallel    all objects of a history, with a budget that grows from round to round, and the overall verdict
 //! decide      one object: by zones where every value is written once, else by search
+//! initial     the values to try for an object that may begin with any
 //! witness     the fewest operations that show the violation, and the reason in plain words
 //! sequential  the same question without real time, for all objects at once
 //! ```
 
 mod decide;
+mod initial;
+mod initial_hint;
 mod machine;
 mod parallel;
 mod plan;

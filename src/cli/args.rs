@@ -382,7 +382,8 @@ pub(super) struct JudgeArgs {
     #[arg(long, value_enum, default_value_t = HistoryFormatArg::Auto)]
     pub(super) format: HistoryFormatArg,
 
-    /// What every key holds at first, as EDN (3, "tea", #{1 2}) [default: nil, "" or #{}, by model]
+    /// What every key holds at first, as EDN (3, "tea", #{1 2}); `any` lets each key begin with a value of its own
+    /// [default: nil, "", #{} or 0, by model]
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
     pub(super) initial: Option<String>,
 
@@ -406,11 +407,12 @@ pub(super) struct JudgeArgs {
     pub(super) appearance: AppearanceArgs,
 }
 
-const MODELS: [(ObjectModel, &str, &str); 4] = [
+const MODELS: [(ObjectModel, &str, &str); 5] = [
     (ObjectModel::Register, "register", "read, write"),
     (ObjectModel::CasRegister, "cas-register", "read, write, cas [old new]"),
     (ObjectModel::Kv, "kv", "Strings by key: get, put, append"),
     (ObjectModel::Set, "set", "add, remove, and read of all members"),
+    (ObjectModel::Counter, "counter", "add of a whole number, and read of the sum"),
 ];
 
 const CONSISTENCIES: [(ConsistencyCheck, &str, &str); 2] = [
@@ -438,6 +440,8 @@ pub(super) enum HistoryFormatArg {
     JepsenLog,
     /// Objects, in an array or one after another
     Json,
+    /// Operations of porcupine in the operations.json of etcd's robustness tests
+    Etcd,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]

@@ -17,7 +17,7 @@ use super::{
 };
 use crate::{
     check::{
-        history::{HistoryValue, ObjectModel},
+        history::{HistoryValue, InitialState, ObjectModel},
         linear::{Budget, ConsistencyCheck, judge as decide, judge_together},
     },
     histories::{self, HistoryFormat, MAX_BYTES},
@@ -85,9 +85,12 @@ fn read_input(path: &str) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Reads `--initial` as a value of the model.
-fn parse_initial(model: ObjectModel, text: &str) -> Result<HistoryValue, String> {
-    Ok(match (model, histories::parse_value(text)) {
+/// Reads `--initial` as a value of the model, or as `any`.
+fn parse_initial(model: ObjectModel, text: &str) -> Result<InitialState, String> {
+    if text == "any" {
+        return Ok(InitialState::Any);
+    }
+    Ok(InitialState::Known(match (model, histories::parse_value(text)) {
         (ObjectModel::Register | ObjectModel::CasRegister, value) => value,
         (ObjectModel::Kv, HistoryValue::Text(text)) => HistoryValue::Text(text),
         (ObjectModel::Kv, HistoryValue::Nil) => HistoryValue::Text(String::new()),
@@ -102,7 +105,14 @@ fn parse_initial(model: ObjectModel, text: &str) -> Result<HistoryValue, String>
                 quoted(text)
             ));
         }
-    })
+        (ObjectModel::Counter, sum @ HistoryValue::Integer(_)) => sum,
+        (ObjectModel::Counter, _) => {
+            return Err(format!(
+                "error: a counter starts as a whole number, and --initial is {}\nhelp: write --initial 0",
+                quoted(text)
+            ));
+        }
+    }))
 }
 
 impl HistoryFormatArg {
@@ -112,6 +122,7 @@ impl HistoryFormatArg {
             Self::Edn => Some(HistoryFormat::Edn),
             Self::JepsenLog => Some(HistoryFormat::JepsenLog),
             Self::Json => Some(HistoryFormat::Json),
+            Self::Etcd => Some(HistoryFormat::Etcd),
         }
     }
 }

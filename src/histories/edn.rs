@@ -8,6 +8,7 @@ use super::{
     HistoryFormat, RecordedHistory,
     pair::{EventPairing, HistoryEvent, HistoryEventKind},
     place::{LineColumn, ParseResult, quoted},
+    transaction::refuse_transaction,
 };
 use crate::check::history::HistoryValue;
 pub(super) use reader::EdnReader;
@@ -109,6 +110,7 @@ impl EdnFields {
     }
 
     fn event(self, position: LineColumn) -> ParseResult<Option<HistoryEvent>> {
+        refuse_transaction(position, self.function.as_ref(), &self.value)?;
         let missing = |what: &str| position.error(format!("this event has no {what}"), FORMAT_HELP);
         let process = self.process.ok_or_else(|| missing(":process"))?;
         let kind = self.kind.ok_or_else(|| missing(":type"))?;
@@ -120,25 +122,16 @@ impl EdnFields {
             let message = format!("a process is a number or a name, and this is {}", quoted(&process));
             return Err(position.error(message, FORMAT_HELP));
         };
-        let Some(kind) = symbol_name(&kind).and_then(HistoryEventKind::from_name) else {
+        let Some(kind) = kind.name().and_then(HistoryEventKind::from_name) else {
             let message = format!("no event has the type {}", quoted(&kind));
             return Err(position.error(message, "the types are :invoke, :ok, :fail and :info"));
         };
-        let Some(function) = symbol_name(&function) else {
+        let Some(function) = function.name() else {
             let message = format!("an operation has a name, and this is {}", quoted(&function));
             return Err(position.error(message, "the name is a keyword: :f :read"));
         };
         let function = function.to_owned();
         let Self { key, value, index, .. } = self;
         Ok(Some(HistoryEvent { position, process, kind, function, key, value, index }))
-    }
-}
-
-/// The name of a keyword, symbol or text.
-fn symbol_name(term: &HistoryValue) -> Option<&str> {
-    match term {
-        HistoryValue::Symbol(word) => Some(word.trim_start_matches(':')),
-        HistoryValue::Text(text) => Some(text),
-        _ => None,
     }
 }

@@ -15,6 +15,7 @@ use super::{
     edn::EdnReader,
     pair::{EventPairing, HistoryEvent, HistoryEventKind},
     place::{Cursor, LineColumn, ParseResult},
+    transaction::refuse_transaction,
 };
 use crate::check::history::HistoryValue;
 
@@ -57,7 +58,12 @@ fn parse_event(number: usize, line: &str) -> ParseResult<Option<HistoryEvent>> {
     let mut reader = EdnReader::at(Cursor::in_line(line, function_start, number));
     let function = match reader.next_form()? {
         Some(HistoryValue::Symbol(function)) if function.starts_with(':') => function[1..].to_owned(),
-        Some(_) => return Ok(None),
+        // A transaction may have nil, or nothing, in place of its operation.
+        Some(HistoryValue::Nil) => {
+            let value = reader.next_form().ok().flatten().unwrap_or_default();
+            return refuse_transaction(position, None, &value).map(|()| None);
+        }
+        Some(value) => return refuse_transaction(position, None, &value).map(|()| None),
         None => {
             let message = "this line does not say which operation it is about";
             return Err(position.error(message, FORMAT_HELP));
@@ -66,6 +72,7 @@ fn parse_event(number: usize, line: &str) -> ParseResult<Option<HistoryEvent>> {
     let Some(value) = reader.next_form()? else {
         return Err(position.error("this line ends before its value", FORMAT_HELP));
     };
+    refuse_transaction(position, Some(&HistoryValue::text(&function)), &value)?;
     let process = process.to_owned();
     Ok(Some(HistoryEvent { position, process, kind, function, key: None, value, index: None }))
 }

@@ -10,6 +10,7 @@ use super::{
     edn::client_process,
     pair::{EventPairing, HistoryEvent, HistoryEventKind},
     place::{Cursor, HistoryParseError, LineColumn, ParseResult, quoted},
+    transaction::refuse_transaction,
 };
 use crate::check::history::{HistoryOutcome, HistoryValue, RecordedOperation, SourceLines};
 
@@ -40,6 +41,7 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
             skipped += 1;
             continue;
         };
+        refuse_transaction(position, Some(&fields.value("f")?), &fields.value("value")?)?;
         if has_start {
             operations.push(fields.operation(process)?);
         } else {
@@ -54,7 +56,7 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
 }
 
 /// Reads the objects of a file one after another.
-struct JsonReader<'a> {
+pub(super) struct JsonReader<'a> {
     cursor: Cursor<'a>,
     /// The position of the array around them, if there is one.
     array: Option<LineColumn>,
@@ -62,7 +64,7 @@ struct JsonReader<'a> {
 }
 
 impl<'a> JsonReader<'a> {
-    fn new(text: &'a str) -> Self {
+    pub(super) fn new(text: &'a str) -> Self {
         let mut reader = Self { cursor: Cursor::new(text), array: None, is_first: true };
         reader.skip_blanks();
         let position = reader.cursor.position();
@@ -75,7 +77,7 @@ impl<'a> JsonReader<'a> {
         self.cursor.advance(rest.len() - rest.trim_start().len());
     }
 
-    fn next(&mut self) -> ParseResult<Option<LocatedObject>> {
+    pub(super) fn next(&mut self) -> ParseResult<Option<LocatedObject>> {
         self.skip_blanks();
         if let Some(array) = self.array {
             if self.cursor.skip_char(']') {

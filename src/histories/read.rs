@@ -1,6 +1,6 @@
 //! Reads a file as a history, in the given format or in the one that its text suggests.
 
-use crate::check::history::{History, HistoryValue, ObjectModel};
+use crate::check::history::{History, HistoryValue, InitialState, ObjectModel};
 
 use super::{
     place::{LineColumn, ParseResult},
@@ -18,6 +18,7 @@ pub fn read(bytes: &[u8], format: Option<HistoryFormat>) -> ParseResult<Recorded
         HistoryFormat::Edn => super::edn::read(text)?,
         HistoryFormat::JepsenLog => super::jepsen::read(text)?,
         HistoryFormat::Json => super::json::read(text)?,
+        HistoryFormat::Etcd => super::etcd::read(text)?,
     };
     if recording.operations.is_empty() {
         let message = format!("no client's operation is in this file, read as {}", format.name());
@@ -30,9 +31,9 @@ pub fn read(bytes: &[u8], format: Option<HistoryFormat>) -> ParseResult<Recorded
 pub fn build_history(
     recording: RecordedHistory,
     model: ObjectModel,
-    initial: Option<HistoryValue>,
+    initial: Option<InitialState>,
 ) -> ParseResult<History> {
-    let initial = initial.unwrap_or_else(|| model.initial());
+    let initial = initial.unwrap_or_else(|| model.initial().into());
     History::new(model, initial, recording.operations).map_err(|error| {
         LineColumn { line: error.lines.invoked, column: 1 }.error(error.message, &error.help)
     })
@@ -65,7 +66,7 @@ pub(super) fn decode_text(bytes: &[u8]) -> ParseResult<&str> {
 }
 
 /// A file with one line of a log is a log, unless it begins with a bracket or a comment. Otherwise brackets followed by a
-/// quoted name are JSON, other brackets EDN.
+/// quoted name are JSON or a report of etcd, other brackets EDN.
 fn detect_format(text: &str) -> ParseResult<HistoryFormat> {
     let start = text.trim_start();
     if !start.starts_with(['(', '{', '#', ';']) && text.lines().any(super::jepsen::has_operation) {
@@ -73,7 +74,10 @@ fn detect_format(text: &str) -> ParseResult<HistoryFormat> {
     }
     if start.starts_with(['[', '(', '{', '#', ';']) {
         let inside = start.trim_start_matches(|c: char| c.is_whitespace() || "[({".contains(c));
-        return Ok(if inside.starts_with('"') { HistoryFormat::Json } else { HistoryFormat::Edn });
+        if !inside.starts_with('"') {
+            return Ok(HistoryFormat::Edn);
+        }
+        return Ok(if super::etcd::is_report(text) { HistoryFormat::Etcd } else { HistoryFormat::Json });
     }
     let line = text[..text.len() - start.len()].matches('\n').count() + 1;
     let message =

@@ -17,7 +17,7 @@ pub struct RecordedHistory {
     /// By invocation.
     pub operations: Vec<RecordedOperation>,
     pub format: HistoryFormat,
-    /// How many events of the nemesis and other lines of a log were skipped.
+    /// How many events of the nemesis, other lines of a log, or requests to etcd were skipped.
     pub skipped: usize,
 }
 
@@ -28,6 +28,8 @@ pub enum HistoryFormat {
     /// Operations as Jepsen prints them, one on each line: its log, `history.txt`, the console.
     JepsenLog,
     Json,
+    /// Porcupine's operations, as the robustness tests of etcd write them.
+    Etcd,
 }
 
 impl HistoryFormat {
@@ -36,6 +38,14 @@ impl HistoryFormat {
             Self::Edn => "edn",
             Self::JepsenLog => "jepsen-log",
             Self::Json => "json",
+            Self::Etcd => "etcd",
         }
+    }
+
+    /// What a reader must know to understand a verdict on this format.
+    pub fn caveat(self) -> Option<&'static str> {
+        (self == Self::Etcd).then_some(
+            "Only the values of single keys are judged, not revisions or atomicity. The file must have every client's operations.",
+        )
     }
 }

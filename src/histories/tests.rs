@@ -188,11 +188,6 @@ fn not_understood(text: &str, model: ObjectModel) -> String {
 
 #[test]
 fn what_no_model_knows_is_named_with_what_to_try() {
-    let txn = "0 :invoke :txn [[:append 1 2] [:r 1 nil]]\n0 :ok :txn [[:append 1 2] [:r 1 [2]]]\n";
-    for model in ObjectModel::ALL {
-        let told = not_understood(txn, model);
-        assert!(told.contains("`txn` is a transaction") && told.contains("Elle"), "{told}");
-    }
     let keys = "0 :invoke :read [1 nil]\n0 :ok :read [\"1\" 5]\n";
     let told = not_understood(keys, ObjectModel::Register);
     assert!(told.contains("invoked with the key 1 and returned"), "{told}");
@@ -291,6 +286,7 @@ fn no_mangled_file_makes_a_reader_panic() {
         "{:process 0, :type :invoke, :f :cas, :value [1 2]}\n#a.B{:process 0, :type :ok, :f :cas, :value #{\"é\\u0041\" 1.5}}\n",
         "INFO  jepsen.util - 0\t:invoke\t:write\t3\nINFO  jepsen.util - 0\t:ok\t:write\t3\n",
         "[{\"process\": 0, \"type\": \"invoke\", \"f\": \"é\", \"value\": [1, {\"a\": null}]},\n {\"process\": 1, \"f\": \"x\"}]",
+        r#"{"ClientId":1,"Input":{"Type":"range","Range":{"Start":"é","End":"a"}},"Call":2,"Output":{"Range":{}},"Return":3}"#,
     ];
     let parts = ["", "{", "}", "[", "]", "\"", "\\", "#", "\n", "é", "9", ":", "nil", "\u{0}"];
     for text in good {
@@ -304,6 +300,7 @@ fn no_mangled_file_makes_a_reader_panic() {
                         Some(HistoryFormat::Edn),
                         Some(HistoryFormat::JepsenLog),
                         Some(HistoryFormat::Json),
+                        Some(HistoryFormat::Etcd),
                     ] {
                         let _ = read(mangled.as_bytes(), format);
                     }

@@ -13,6 +13,16 @@ pub enum ObjectModel {
     Kv,
     /// add, remove, and read of all members
     Set,
+    /// add of a whole number, and read of the sum
+    Counter,
+}
+
+/// The value of every object at the beginning of a history.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum InitialState {
+    Known(HistoryValue),
+    /// Each object begins with a value of its own, which nobody recorded.
+    Any,
 }
 
 /// How an operation ended.
@@ -57,6 +67,7 @@ pub enum ObjectAction {
     /// Replaces the first value by the second.
     Cas(HistoryValue, HistoryValue),
     Append(String),
+    /// A member of a set, or an amount of a counter.
     Add(HistoryValue),
     Remove(HistoryValue),
 }
@@ -86,8 +97,7 @@ pub struct ObjectHistory {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct History {
     pub model: ObjectModel,
-    /// The value of every object at the beginning.
-    pub initial: HistoryValue,
+    pub initial: InitialState,
     /// In the order in which the history first names them.
     pub objects: Vec<ObjectHistory>,
     /// Operations that tell nothing, each with its key: those that failed, and reads that never returned.
@@ -104,7 +114,7 @@ pub struct OutcomeCounts {
 }
 
 impl ObjectModel {
-    pub const ALL: [Self; 4] = [Self::Register, Self::CasRegister, Self::Kv, Self::Set];
+    pub const ALL: [Self; 5] = [Self::Register, Self::CasRegister, Self::Kv, Self::Set, Self::Counter];
 
     pub fn name(self) -> &'static str {
         match self {
@@ -112,6 +122,7 @@ impl ObjectModel {
             Self::CasRegister => "cas-register",
             Self::Kv => "kv",
             Self::Set => "set",
+            Self::Counter => "counter",
         }
     }
 
@@ -121,6 +132,7 @@ impl ObjectModel {
             Self::Register | Self::CasRegister => HistoryValue::Nil,
             Self::Kv => HistoryValue::Text(String::new()),
             Self::Set => HistoryValue::Set(Vec::new()),
+            Self::Counter => HistoryValue::Integer(0),
         }
     }
 
@@ -131,7 +143,23 @@ impl ObjectModel {
             Self::CasRegister => &["read", "write", "cas"],
             Self::Kv => &["get", "put", "append"],
             Self::Set => &["read", "add", "remove"],
+            Self::Counter => &["read", "add"],
         }
+    }
+}
+
+impl InitialState {
+    pub const fn known(&self) -> Option<&HistoryValue> {
+        match self {
+            Self::Known(value) => Some(value),
+            Self::Any => None,
+        }
+    }
+}
+
+impl From<HistoryValue> for InitialState {
+    fn from(value: HistoryValue) -> Self {
+        Self::Known(value)
     }
 }
 

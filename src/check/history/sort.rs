@@ -1,11 +1,11 @@
 //! Sorts recorded operations by object, and checks that the model knows each of them.
 
 use super::{
-    History, HistoryOutcome, HistoryValue, ObjectAction, ObjectHistory, ObjectModel, Operation,
+    History, HistoryOutcome, HistoryValue, InitialState, ObjectAction, ObjectHistory, ObjectModel, Operation,
     OutcomeCounts, RecordedOperation, SourceLines, shortened,
 };
 use HistoryValue::Nil;
-use ObjectModel::{CasRegister, Kv, Register, Set};
+use ObjectModel::{CasRegister, Counter, Kv, Register, Set};
 use std::mem::replace;
 
 /// The location of an operation's key.
@@ -26,6 +26,12 @@ pub struct UnsupportedOperation {
 }
 
 type ModelResult<T> = Result<T, UnsupportedOperation>;
+
+/// An operation without its key, and the key.
+type KeyedOperation = (Option<HistoryValue>, RecordedOperation);
+
+/// The limit for an amount of a counter, either way. Millions of them still fit into 64 bits.
+const MAX_AMOUNT: i64 = 1_000_000_000_000;
 
 impl KeyLocation {
     /// [`Self::InValue`] if every operation without a key field is invoked with a tuple: `[key value]`, a read with
@@ -49,26 +55,25 @@ impl History {
     /// Sorts `recorded` by object. Failed operations and reads that never returned are put aside, for they tell nothing.
     pub fn new(
         model: ObjectModel,
-        initial: HistoryValue,
+        initial: impl Into<InitialState>,
         recorded: Vec<RecordedOperation>,
     ) -> Result<Self, UnsupportedOperation> {
-        if let Some(transaction) = recorded.iter().find(|operation| operation.function == "txn") {
-            let message = "`txn` is a transaction, and the models here know single operations".to_owned();
-            let help = "a checker for transactions judges this history: try Elle".to_owned();
-            return Err(unsupported(transaction, message, help));
-        }
         let key_location = KeyLocation::of(&recorded);
+        let recorded = recorded.into_iter().map(|operation| split_key(operation, key_location));
+        let recorded: Vec<KeyedOperation> = recorded.collect::<ModelResult<_>>()?;
+        if let Some(error) = first_error(model, &recorded) {
+            return Err(with_fitting_model(error, &recorded));
+        }
         let mut counts = OutcomeCounts::default();
         let mut indices = std::collections::BTreeMap::new();
         let mut objects: Vec<ObjectHistory> = Vec::new();
         let mut uninformative = Vec::new();
-        for operation in recorded {
+        for (key, operation) in recorded {
             match operation.outcome {
                 HistoryOutcome::Ok => counts.ok += 1,
                 HistoryOutcome::Fail => counts.failed += 1,
                 HistoryOutcome::Unknown => counts.unknown += 1,
             }
-            let (key, operation) = split_key(operation, key_location)?;
             let index = *indices.entry(key.clone()).or_insert(objects.len());
             if index == objects.len() {
                 objects.push(ObjectHistory { key: key.clone(), operations: Vec::new() });
@@ -81,7 +86,7 @@ impl History {
         for object in &mut objects {
             object.operations.sort_by_key(|operation| operation.invoked);
         }
-        Ok(Self { model, initial, objects, uninformative, counts })
+        Ok(Self { model, initial: initial.into(), objects, uninformative, counts })
     }
 
     /// The operations on `object` that failed, as if they had been done, the latest first.
@@ -92,11 +97,21 @@ impl History {
     }
 }
 
+fn first_error(model: ObjectModel, recorded: &[KeyedOperation]) -> Option<UnsupportedOperation> {
+    recorded.iter().find_map(|(_, operation)| action(model, operation).err())
+}
+
+/// Adds to the help a model that accepts the whole history, or says that none does.
+fn with_fitting_model(error: UnsupportedOperation, recorded: &[KeyedOperation]) -> UnsupportedOperation {
+    let help = match ObjectModel::ALL.into_iter().find(|other| first_error(*other, recorded).is_none()) {
+        Some(other) => format!("`--model {}` reads this history; {}", other.name(), error.help),
+        None => format!("{}; no other model reads this history", error.help),
+    };
+    UnsupportedOperation { help, ..error }
+}
+
 /// Separates the key of an operation from its value.
-fn split_key(
-    mut operation: RecordedOperation,
-    keys: KeyLocation,
-) -> ModelResult<(Option<HistoryValue>, RecordedOperation)> {
+fn split_key(mut operation: RecordedOperation, keys: KeyLocation) -> ModelResult<KeyedOperation> {
     if keys == KeyLocation::OwnField {
         return Ok((operation.key.take(), operation));
     }
@@ -179,6 +194,16 @@ fn action(model: ObjectModel, operation: &RecordedOperation) -> ModelResult<Opti
         },
         (Set, "add") => ObjectAction::Add(value()),
         (Set, "remove") => ObjectAction::Remove(value()),
+        (Counter, "add") => match value() {
+            amount @ HistoryValue::Integer(number) if (-MAX_AMOUNT..=MAX_AMOUNT).contains(&number) => {
+                ObjectAction::Add(amount)
+            }
+            other => {
+                let message = format!("a counter cannot add {}", short(&other));
+                let help = format!("an amount is a whole number from -{MAX_AMOUNT} to {MAX_AMOUNT}");
+                return Err(unsupported(operation, message, help));
+            }
+        },
         (model, other) => return Err(unknown_function(model, other, operation)),
     }))
 }
@@ -188,11 +213,17 @@ fn parse_read_result(model: ObjectModel, operation: &RecordedOperation) -> Model
     match (model, operation.result.clone()) {
         (Register | CasRegister, result) => Ok(result),
         (Kv, result) => Ok(HistoryValue::Text(string(operation, &result)?)),
+        (Counter, Nil) => Ok(HistoryValue::Integer(0)),
+        (Counter, sum @ HistoryValue::Integer(_)) => Ok(sum),
+        (Counter, other) => {
+            let message = format!("a read of a counter returns its sum, and this one {}", short(&other));
+            Err(unsupported(operation, message, "a sum is a whole number".to_owned()))
+        }
         (Set, Nil) => Ok(HistoryValue::Set(Vec::new())),
         (Set, HistoryValue::List(members) | HistoryValue::Set(members)) => Ok(HistoryValue::set(members)),
         (Set, other) => {
             let message = format!("a read of a set returns its members, and this one {}", short(&other));
-            Err(unsupported(operation, message, "write them as #{1 2} or [1 2]".to_owned()))
+            Err(unsupported(operation, message, "members are written as #{1 2} or [1 2]".to_owned()))
         }
     }
 }
@@ -205,7 +236,7 @@ fn string(operation: &RecordedOperation, value: &HistoryValue) -> ModelResult<St
         HistoryValue::Integer(number) => Ok(number.to_string()),
         other => {
             let message = format!("the values of the kv model are strings, and this is {}", short(other));
-            let help = "`--model register` or `--model cas-register` takes any value".to_owned();
+            let help = "a string stands in quotes".to_owned();
             Err(unsupported(operation, message, help))
         }
     }
@@ -219,11 +250,7 @@ fn unknown_function(
     let name = model.name();
     let message =
         format!("the model {name} has no operation `{}`", shortened(&function.escape_debug().to_string()));
-    let other = ObjectModel::ALL.into_iter().find(|other| other.functions().contains(&function));
-    let help = other.map_or_else(
-        || format!("it has {}", model.functions().join(", ")),
-        |other| format!("`--model {}` has it; {name} has {}", other.name(), model.functions().join(", ")),
-    );
+    let help = format!("{name} has {}", model.functions().join(", "));
     unsupported(operation, message, help)
 }
 

@@ -38,6 +38,14 @@ impl HistoryValue {
         Self::Text(text.to_owned())
     }
 
+    /// The name of a keyword, symbol or text.
+    pub fn name(&self) -> Option<&str> {
+        match self {
+            Self::Symbol(word) | Self::Text(word) => Some(word.trim_start_matches(':')),
+            _ => None,
+        }
+    }
+
     /// True for two unequal values that look like one number: `1` and `"1"`, `1` and `1.0`.
     pub fn is_same_number(&self, other: &Self) -> bool {
         let digits = |term: &Self| match term {

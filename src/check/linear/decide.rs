@@ -2,11 +2,12 @@
 //! a second, small one looks only at operations near the one where the first got stuck.
 
 use super::{
-    machine::{RegisterState, SetState, StateMachine, TextState},
+    initial::initial_candidates,
+    machine::{CounterState, RegisterState, SetState, StateMachine, TextState},
     plan::SearchPlan,
-    problem::{Budget, EncodedAction, EncodedOperation, ObjectEncoding},
+    problem::{Budget, EncodedAction, EncodedOperation, ObjectEncoding, known_by},
     relevance::relevant,
-    search::{LinearizationResult, LinearizationSearch},
+    search::{ExhaustedResource, LinearizationResult, LinearizationSearch},
     zones,
 };
 
@@ -66,7 +67,35 @@ fn decide_relevant((kind, ops): Problem, budget: Budget, method: CheckMethod) ->
         ObjectEncoding::Set { reads, initial } => {
             search((kind, ops), budget, || SetState::new(reads, initial, ops))
         }
+        ObjectEncoding::Counter { numbers, initial } => {
+            search((kind, ops), budget, || CounterState::new(numbers, *initial, ops))
+        }
+        ObjectEncoding::AnyInitial(_) => decide_any_initial((kind, ops), budget, method),
     }
+}
+
+/// Tries each initial value. A violation is complete at the return where the last of them fails.
+fn decide_any_initial((kind, ops): Problem, budget: Budget, method: CheckMethod) -> CheckReport {
+    let exhausted = LinearizationResult::Exhausted;
+    let mut report = CheckReport { result: LinearizationResult::Order, steps: 0, bytes: 0 };
+    let candidates = match initial_candidates((kind, ops), |_| None, budget) {
+        Ok(candidates) => candidates,
+        Err(spent) => return CheckReport { result: exhausted(spent), steps: budget.steps, ..report },
+    };
+    let mut latest = None;
+    for candidate in candidates {
+        let Some(steps) = budget.steps.checked_sub(report.steps) else {
+            return CheckReport { result: exhausted(ExhaustedResource::Steps), ..report };
+        };
+        let tried = decide((&candidate.applied_to(kind), ops), Budget { steps, ..budget }, method);
+        report.steps += tried.steps + ops.len() as u64;
+        report.bytes = report.bytes.max(tried.bytes);
+        let LinearizationResult::NoOrder { due } = tried.result else {
+            return CheckReport { result: tried.result, ..report };
+        };
+        latest = latest.max(Some((ops[due as usize].returned, due)));
+    }
+    CheckReport { result: LinearizationResult::NoOrder { due: latest.map_or(0, |(_, due)| due) }, ..report }
 }
 
 fn search<M: StateMachine>((kind, ops): Problem, budget: Budget, machine: impl Fn() -> M) -> CheckReport {
@@ -83,13 +112,19 @@ fn search<M: StateMachine>((kind, ops): Problem, budget: Budget, machine: impl F
             let Some(stuck) = plan.due.get(high).copied().filter(|_| budget.steps > NEAR_SEARCH_STEPS) else {
                 return report;
             };
-            let shown = search_near((kind, ops), stuck, |kept| {
-                let budget = Budget { steps: NEAR_SEARCH_STEPS, ..budget };
-                let near = decide((kind, &keep_only(ops, kept)), budget, CheckMethod::Best);
-                report.steps += near.steps;
-                matches!(near.result, LinearizationResult::NoOrder { .. })
-            });
-            if shown.is_none() {
+            let is_shown = if let ObjectEncoding::Counter { numbers, initial } = kind {
+                // Every addition bears on a read of a counter, so a few operations show nothing.
+                CounterState::new(numbers, *initial, ops).is_out_of_bounds(ops, stuck as usize)
+            } else {
+                let is_violated = |kept: &[u32]| {
+                    let budget = Budget { steps: NEAR_SEARCH_STEPS, ..budget };
+                    let near = decide((kind, &keep_only(ops, kept)), budget, CheckMethod::Best);
+                    report.steps += near.steps;
+                    matches!(near.result, LinearizationResult::NoOrder { .. })
+                };
+                search_near((kind, ops), stuck, is_violated).is_some()
+            };
+            if !is_shown {
                 return report;
             }
         }
@@ -98,11 +133,7 @@ fn search<M: StateMachine>((kind, ops): Problem, budget: Budget, machine: impl F
     while low < high {
         let middle = usize::midpoint(low, high);
         let by = ops[plan.due[middle] as usize].returned;
-        let known_ops: Vec<EncodedOperation> = ops
-            .iter()
-            .filter(|op| Some(op.invoked) <= by)
-            .map(|op| EncodedOperation { returned: op.returned.filter(|at| Some(*at) <= by), ..*op })
-            .collect();
+        let known_ops = known_by(ops, by);
         let plan = SearchPlan::new(&known_ops, M::can_erase);
         let mut search = LinearizationSearch::new(&plan, machine());
         match search.run(budget) {
@@ -157,7 +188,7 @@ pub(super) fn search_near(
 fn suspects(kind: &ObjectEncoding, ops: &[EncodedOperation], culprit: u32) -> Vec<u32> {
     let EncodedOperation { action: due, invoked, .. } = ops[culprit as usize];
     let before = |op: &EncodedOperation| op.returned.is_some_and(|at| at < invoked);
-    let bears = |op: &EncodedOperation| match (kind, due, op.action) {
+    let bears = |op: &EncodedOperation| match (kind.with_known_initial(), due, op.action) {
         (ObjectEncoding::Register { .. }, _, action) => {
             due.observed_value().is_some() && due.observed_value() == action.written_value()
         }

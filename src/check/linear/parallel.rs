@@ -91,8 +91,9 @@ pub fn judge_with_progress(
     threads: ThreadCount,
     progress: &Progress,
 ) -> HistoryVerdict {
-    let problems =
-        parallel_map(&history.objects, threads, |object| EncodedHistory::new(object, &history.initial));
+    let problems = parallel_map(&history.objects, threads, |object| {
+        EncodedHistory::new(object, history.model, &history.initial)
+    });
     let is_seen = |problem: &EncodedHistory| {
         problem.ops.iter().any(|op| op.returned.is_some() && op.action.observed_value().is_some())
     };

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::check::history::{HistoryValue, ObjectAction, ObjectHistory, Operation};
+use crate::check::history::{
+    HistoryValue, InitialState, ObjectAction, ObjectHistory, ObjectModel, Operation,
+};
 
 /// What an operation did, with numbers for values: equal numbers mean equal values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,6 +35,35 @@ pub(super) enum ObjectEncoding {
     Text { texts: Vec<String>, initial: u32 },
     /// A read names one of `reads`, which list members in order; `Add` and `Remove` name members.
     Set { reads: Vec<Vec<u32>>, initial: Vec<u32> },
+    /// A read names one of `numbers`, and so does `Add`.
+    Counter { numbers: Vec<i64>, initial: i128 },
+    /// The same object, but with any initial value in place of its own.
+    AnyInitial(Box<Self>),
+}
+
+impl ObjectEncoding {
+    pub(super) fn with_known_initial(&self) -> &Self {
+        if let Self::AnyInitial(kind) = self { kind } else { self }
+    }
+
+    pub(super) fn is_counter(&self) -> bool {
+        matches!(self.with_known_initial(), Self::Counter { .. })
+    }
+}
+
+impl EncodedOperation {
+    /// True if this operation returned before `other` was invoked.
+    pub(super) fn precedes(&self, other: &Self) -> bool {
+        self.returned.is_some_and(|returned| returned < other.invoked)
+    }
+}
+
+/// The history as it was at the moment `now`: later returns are not known yet.
+pub(super) fn known_by(ops: &[EncodedOperation], now: Option<u64>) -> Vec<EncodedOperation> {
+    ops.iter()
+        .filter(|op| Some(op.invoked) <= now)
+        .map(|op| EncodedOperation { returned: op.returned.filter(|at| Some(*at) <= now), ..*op })
+        .collect()
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -52,6 +83,11 @@ impl EncodedAction {
             Self::Read(value) | Self::Cas(value, _) => Some(value),
             _ => None,
         }
+    }
+
+    /// The amount that the action adds to a counter with these `numbers`.
+    pub(super) fn amount(self, numbers: &[i64]) -> Option<i64> {
+        if let Self::Add(amount) = self { Some(numbers[amount as usize]) } else { None }
     }
 
     /// The value that the action leaves in a register.
@@ -87,11 +123,17 @@ impl<T: Ord + Clone> Interner<T> {
 
 impl EncodedHistory {
     /// The operations on `object`, each under its own index.
-    pub(super) fn new(object: &ObjectHistory, initial: &HistoryValue) -> Self {
+    pub(super) fn new(object: &ObjectHistory, model: ObjectModel, initial: &InitialState) -> Self {
+        let Some(initial) = initial.known() else {
+            let Self { kind, ops } = Self::new(object, model, &model.initial().into());
+            return Self { kind: ObjectEncoding::AnyInitial(Box::new(kind)), ops };
+        };
         let actions: Vec<&ObjectAction> =
             object.operations.iter().map(|operation| &operation.action).collect();
-        let (kind, encoded) = if matches!(initial, HistoryValue::Set(_)) {
+        let (kind, encoded) = if model == ObjectModel::Set {
             encode_set(&actions, initial)
+        } else if model == ObjectModel::Counter {
+            encode_counter(&actions, initial)
         } else if actions.iter().any(|action| matches!(action, ObjectAction::Append(_))) {
             let mut texts = Interner::new();
             let mut intern = |value: &HistoryValue| match value {
@@ -129,6 +171,18 @@ fn encode_values(
         ObjectAction::Append(tail) => EncodedAction::Append(intern(&HistoryValue::Text(tail.clone()))),
     };
     actions.iter().map(encode).collect()
+}
+
+fn encode_counter(actions: &[&ObjectAction], initial: &HistoryValue) -> (ObjectEncoding, Vec<EncodedAction>) {
+    let number = |value: &HistoryValue| if let HistoryValue::Integer(number) = value { *number } else { 0 };
+    let mut numbers = Interner::new();
+    let as_addition = |action| match action {
+        EncodedAction::Write(amount) => EncodedAction::Add(amount),
+        read => read,
+    };
+    let encoded = encode_values(actions, |value| numbers.intern(&number(value)));
+    let kind = ObjectEncoding::Counter { numbers: numbers.all, initial: number(initial).into() };
+    (kind, encoded.into_iter().map(as_addition).collect())
 }
 
 fn encode_set(actions: &[&ObjectAction], initial: &HistoryValue) -> (ObjectEncoding, Vec<EncodedAction>) {

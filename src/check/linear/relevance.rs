@@ -15,6 +15,11 @@ pub(super) fn relevant(kind: &ObjectEncoding, ops: &[EncodedOperation]) -> Vec<b
         ObjectEncoding::Register { .. } => mark_register(ops, &mut stays),
         ObjectEncoding::Text { texts, .. } => mark_text(ops, texts, &mut stays),
         ObjectEncoding::Set { reads, initial } => mark_set(ops, reads, initial, &mut stays),
+        ObjectEncoding::Counter { .. } | ObjectEncoding::AnyInitial(_) => {
+            for (stays, op) in stays.iter_mut().zip(ops) {
+                *stays |= !op.action.is_read();
+            }
+        }
     }
     stays
 }

@@ -22,6 +22,7 @@ enum Held {
     Value(u32),
     Text(String),
     Set(BTreeSet<u32>),
+    Sum(i128),
 }
 
 fn first(kind: &ObjectEncoding) -> Held {
@@ -29,6 +30,29 @@ fn first(kind: &ObjectEncoding) -> Held {
         ObjectEncoding::Register { initial } => Held::Value(*initial),
         ObjectEncoding::Text { texts, initial } => Held::Text(texts[*initial as usize].clone()),
         ObjectEncoding::Set { initial, .. } => Held::Set(initial.iter().copied().collect()),
+        ObjectEncoding::Counter { initial, .. } => Held::Sum(*initial),
+        ObjectEncoding::AnyInitial(_) => unreachable!("`with_every_initial` removes it"),
+    }
+}
+
+/// The object with each value that it may begin with, as far as small histories can tell them apart.
+fn with_every_initial(kind: &ObjectEncoding) -> Vec<ObjectEncoding> {
+    use ObjectEncoding::{AnyInitial, Counter, Register, Set, Text};
+    let AnyInitial(kind) = kind else { return vec![kind.clone()] };
+    match &**kind {
+        Register { .. } => (0..8).map(|initial| Register { initial }).collect(),
+        // Every beginning of one of the texts is among them.
+        Text { texts, .. } => {
+            (0..).zip(texts).map(|(initial, _)| Text { texts: texts.clone(), initial }).collect()
+        }
+        Set { reads, .. } => {
+            let members = |bits: u32| (0..3).filter(|member| bits >> member & 1 == 1).collect();
+            (0..8).map(|bits| Set { reads: reads.clone(), initial: members(bits) }).collect()
+        }
+        Counter { numbers, .. } => {
+            (-12..12).map(|initial| Counter { numbers: numbers.clone(), initial }).collect()
+        }
+        AnyInitial(_) => unreachable!("it is not nested"),
     }
 }
 
@@ -38,7 +62,13 @@ fn after(kind: &ObjectEncoding, held: &Held, act: EncodedAction) -> Option<Held>
         ObjectEncoding::Text { texts, .. } => texts[number as usize].clone(),
         _ => unreachable!("texts only"),
     };
+    let number = |place: u32| match kind {
+        ObjectEncoding::Counter { numbers, .. } => i128::from(numbers[place as usize]),
+        _ => unreachable!("counters only"),
+    };
     match (held, act) {
+        (Held::Sum(sum), EncodedAction::Read(read)) => (*sum == number(read)).then(|| held.clone()),
+        (Held::Sum(sum), EncodedAction::Add(amount)) => Some(Held::Sum(sum + number(amount))),
         (Held::Value(value), EncodedAction::Read(read)) => (*value == read).then_some(Held::Value(read)),
         (Held::Value(_), EncodedAction::Write(value)) => Some(Held::Value(value)),
         (Held::Value(value), EncodedAction::Cas(from, to)) => (*value == from).then_some(Held::Value(to)),
@@ -68,6 +98,7 @@ fn after(kind: &ObjectEncoding, held: &Held, act: EncodedAction) -> Option<Held>
 /// The definition: some of the unknown outcomes happened, and there is an order of those and of all known ones that
 /// keeps real time and explains every answer.
 fn by_definition(kind: &ObjectEncoding, ops: &[EncodedOperation]) -> bool {
+    let kinds = with_every_initial(kind);
     let unknown: Vec<usize> = (0..ops.len()).filter(|n| ops[*n].returned.is_none()).collect();
     (0..1_u32 << unknown.len()).any(|chosen| {
         let happened: Vec<EncodedOperation> = (0..ops.len())
@@ -81,11 +112,13 @@ fn by_definition(kind: &ObjectEncoding, ops: &[EncodedOperation]) -> bool {
                 let ended = happened[order[late]].returned.unwrap_or(u64::MAX);
                 order[..late].iter().all(|early| ended >= happened[*early].invoked)
             });
-            keeps_time
-                && order
+            let explains = |kind: &ObjectEncoding| {
+                order
                     .iter()
                     .try_fold(first(kind), |held, op| after(kind, &held, happened[*op].action))
                     .is_some()
+            };
+            keeps_time && kinds.iter().any(explains)
         })
     })
 }

@@ -10,16 +10,20 @@
 use super::{
     Budget,
     decide::{CheckMethod, decide, keep_only, search_near},
-    problem::{EncodedHistory, EncodedOperation},
+    initial_hint::initial_hint,
+    machine::CounterState,
+    problem::{EncodedHistory, EncodedOperation, ObjectEncoding},
     search::LinearizationResult,
 };
 use crate::check::history::{
-    History, HistoryValue, ObjectAction, ObjectHistory, Operation, SourceLines, shortened,
+    History, HistoryValue, ObjectAction, ObjectHistory, ObjectModel, Operation, SourceLines, shortened,
 };
 
 /// The steps of one attempt to leave operations out, and of all attempts.
 const TRY_STEPS: u64 = 300_000;
 const TOTAL_TRY_STEPS: u64 = 5_000_000;
+/// A longer history of a counter is its own witness: to try it without some additions costs too much.
+const MAX_COUNTER_OPERATIONS: usize = 200;
 
 /// Tells if every operation of a witness is needed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -46,6 +50,9 @@ pub struct Witness {
 /// Leaves operations out until each of the rest is needed. `culprit` is where the search gave up.
 pub(super) fn shrink(problem: &EncodedHistory, culprit: u32, memory: usize) -> (Vec<u32>, Minimality) {
     let EncodedHistory { kind, ops } = problem;
+    if kind.is_counter() && ops.len() > MAX_COUNTER_OPERATIONS {
+        return (candidates(problem, culprit), Minimality::Unproved);
+    }
     let mut spent = 0;
     // `None` if the answer would cost too much.
     let mut is_violated = |kept: &[u32]| {
@@ -127,12 +134,13 @@ pub(super) fn explain_violation(
         witness.iter().filter(|index| **index != culprit_index).map(|index| &object.operations[*index]);
     let violation = observed_value(culprit).map(|saw| Violation {
         object,
-        initial: &history.initial,
+        initial: history.initial.known(),
         culprit,
         saw,
         others: others.collect(),
     });
-    let reason = violation.as_ref().and_then(Violation::reason).unwrap_or_else(|| {
+    let bounds = bounds_text((history, object), culprit_index).filter(|_| witness.len() > 1);
+    let reason = bounds.or_else(|| violation.as_ref()?.reason()).unwrap_or_else(|| {
         format!(
             "Each of these {} operations takes effect between its two lines, and they have no order even if all \
              others happened at any time or never.",
@@ -140,8 +148,25 @@ pub(super) fn explain_violation(
         )
     });
     let failed = violation.and_then(|violation| violation.explain_by_failed(history, witness, budget.memory));
-    let reason = failed.map_or(reason.clone(), |failed| format!("{reason} {failed}"));
+    let cause = failed.or_else(|| {
+        initial_hint((history, object), (culprit, observed_value(culprit)?), witness, budget.memory)
+    });
+    let reason = cause.map_or(reason.clone(), |cause| format!("{reason} {cause}"));
     [contradiction_text(culprit), reason]
+}
+
+/// The reason why a read of a counter is too low or too high for the additions around it.
+fn bounds_text((history, object): (&History, &ObjectHistory), read: usize) -> Option<String> {
+    if history.model != ObjectModel::Counter {
+        return None;
+    }
+    let EncodedHistory { kind, ops } = EncodedHistory::new(object, history.model, &history.initial);
+    let ObjectEncoding::Counter { numbers, initial } = kind else { return None };
+    let counter = CounterState::new(&numbers, initial, &ops);
+    counter.is_out_of_bounds(&ops, read).then(|| match counter.bounds(&ops, read).into_inner() {
+        (least, most) if least == most => format!("The additions before it leave the counter at {least}."),
+        (least, most) => format!("The additions before and during it allow only {least} to {most}."),
+    })
 }
 
 /// The object's history if only the witness is known: any other change may have happened at any time, or never.
@@ -166,6 +191,7 @@ fn may_explain(action: &ObjectAction, saw: &HistoryValue) -> bool {
         (ObjectAction::Write(value) | ObjectAction::Cas(_, value), _) => value == saw,
         (ObjectAction::Append(piece), HistoryValue::Text(text)) => text.contains(piece.as_str()),
         (ObjectAction::Add(member), HistoryValue::Set(members)) => members.binary_search(member).is_ok(),
+        (ObjectAction::Add(_), HistoryValue::Integer(_)) => true,
         (ObjectAction::Remove(member), HistoryValue::Set(members)) => members.binary_search(member).is_err(),
         _ => false,
     }
@@ -179,7 +205,8 @@ pub(super) fn contradiction_text(culprit: &Operation) -> String {
 /// A violation by the value that one operation saw.
 struct Violation<'a> {
     object: &'a ObjectHistory,
-    initial: &'a HistoryValue,
+    /// `None` if the object may begin with any value.
+    initial: Option<&'a HistoryValue>,
     culprit: &'a Operation,
     saw: &'a HistoryValue,
     /// The witness without the culprit.
@@ -188,7 +215,7 @@ struct Violation<'a> {
 
 impl Violation<'_> {
     fn explain_by_failed(&self, history: &History, witness: &[usize], memory: usize) -> Option<String> {
-        let Self { object, initial, culprit, saw, .. } = *self;
+        let Self { object, culprit, saw, .. } = *self;
         let mut failed = history
             .failed(object)
             .filter(|failed| Some(failed.invoked) <= culprit.returned && may_explain(&failed.action, saw))
@@ -198,7 +225,7 @@ impl Violation<'_> {
         let mut known = keep_only_witness(object, witness)?;
         let failed = failed.find(|failed| {
             known.operations.push(Operation { returned: None, ..failed.clone() });
-            let EncodedHistory { kind, ops } = EncodedHistory::new(&known, initial);
+            let EncodedHistory { kind, ops } = EncodedHistory::new(&known, history.model, &history.initial);
             known.operations.pop();
             decide((&kind, &ops), Budget { steps: STEPS, memory }, CheckMethod::Best).result
                 == LinearizationResult::Order
@@ -211,7 +238,7 @@ impl Violation<'_> {
     }
 
     fn reason(&self) -> Option<String> {
-        let Self { culprit, saw, others, initial, .. } = self;
+        let Self { culprit, saw, others, .. } = self;
         let is_gone = |missing: &Operation| {
             let after = |other: &&&Operation| !std::ptr::eq(**other, missing) && !is_before(other, missing);
             is_before(missing, culprit)
@@ -224,6 +251,7 @@ impl Violation<'_> {
         }
         match &**others {
             [] => {
+                let initial = self.initial?;
                 let what = format!(
                     "Nothing in this history can have left {}, and it began with {initial}.",
                     short(saw)
@@ -244,7 +272,7 @@ impl Violation<'_> {
             }
             _ => None,
         });
-        let (seen, brought) = elements(self.initial).iter().chain(brought).find_map(|brought| {
+        let (seen, brought) = elements(self.initial?).iter().chain(brought).find_map(|brought| {
             Some((elements(self.saw).iter().find(|seen| seen.is_same_number(brought))?, brought))
         })?;
         let (brought, seen) = (kind(brought), kind(seen));
@@ -263,8 +291,8 @@ impl Violation<'_> {
             return None;
         }
         let past = past_action_text(other);
-        Some(if saw == initial && written_value(other).is_some() {
-            format!("Before it began, {past}, and nothing set the value back to {initial}.")
+        Some(if Some(saw) == initial && written_value(other).is_some() {
+            format!("Before it began, {past}, and nothing set the value back to {saw}.")
         } else {
             format!("Before it began, {past}, and nothing leads from there to {}.", short(saw))
         })

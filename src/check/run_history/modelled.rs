@@ -260,7 +260,7 @@ fn first_values(
             ObjectModel::Set => {
                 first.extend(value.elements().iter().map(|element| (*key, "add", term(element))));
             }
-            ObjectModel::Register | ObjectModel::CasRegister | ObjectModel::Kv => {
+            ObjectModel::Register | ObjectModel::CasRegister | ObjectModel::Kv | ObjectModel::Counter => {
                 first.push((*key, "write", term(value)));
             }
         }

@@ -60,9 +60,14 @@ impl JudgeReport<'_> {
             self.format.name()
         );
         if self.skipped > 0 {
-            let _ = write!(text, "; {} that are no client's skipped", self.skipped);
+            let is_etcd = self.format == HistoryFormat::Etcd;
+            let which = if is_etcd { "that show no present value" } else { "that are no client's" };
+            let _ = write!(text, "; {} {which} skipped", self.skipped);
         }
         text.push('\n');
+        if let Some(caveat) = self.format.caveat() {
+            let _ = writeln!(text, "{caveat}");
+        }
         let mut listed = 0;
         for (object, verdict) in self.objects() {
             let interesting = matches!(verdict, ObjectVerdict::Violated(_) | ObjectVerdict::Exhausted(_));

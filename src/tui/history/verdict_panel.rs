@@ -20,6 +20,7 @@ use crate::{
         linear::{Minimality, ObjectVerdict, OverallVerdict},
         pluralize,
     },
+    histories::HistoryFormat,
     terminal::paint::{
         ColourRole, Glyphs, Line, Painter, Rect, RemainingArea, Span, cells, join, wrap_words,
     },
@@ -162,6 +163,9 @@ impl HistoryViewer {
         let ok = pluralize(*ok as u64, "operation");
         let skipped = match self.rows.imported.skipped {
             0 => String::new(),
+            count if self.rows.imported.format == HistoryFormat::Etcd => {
+                format!("; {} skipped", pluralize(count as u64, "request"))
+            }
             1 => "; one event that is no client's skipped".into(),
             more => format!("; {more} events that are no client's skipped"),
         };

@@ -65,7 +65,7 @@ fn combine(history: &History) -> (History, CombinedHistory) {
     let mut all: Vec<(Operation, ObjectOperation)> = Vec::new();
     let mut kinds = Vec::new();
     for (number, object) in history.objects.iter().enumerate() {
-        let EncodedHistory { kind, ops } = EncodedHistory::new(object, &history.initial);
+        let EncodedHistory { kind, ops } = EncodedHistory::new(object, history.model, &history.initial);
         kinds.push(kind);
         for (operation, op) in object.operations.iter().zip(ops) {
             let next = processes.len();

@@ -11,7 +11,8 @@ use crate::check::{
     backtracking::{self, OrderPrefix},
     linear::{
         Budget,
-        machine::{RegisterState, SetState, StateMachine, TextState},
+        initial::{InitialCandidate, initial_candidates},
+        machine::{CounterState, RegisterState, SetState, StateMachine, TextState},
         problem::{EncodedAction, EncodedOperation, ObjectEncoding},
         relevance::relevant,
         search::ExhaustedResource,
@@ -122,11 +123,53 @@ struct SequentialPrefix<'a> {
 /// True if there is an order; with the steps that the search took.
 pub(in crate::check::linear) type SearchOutcome = (Result<bool, ExhaustedResource>, u64);
 
+/// Tries every combination of the objects' initial values, within one budget.
 pub(super) fn has_order(
     kinds: &[ObjectEncoding],
     entries: &[ObjectOperation],
     budget: Budget,
 ) -> SearchOutcome {
+    if !kinds.iter().any(|kind| matches!(kind, ObjectEncoding::AnyInitial(_))) {
+        return search(kinds, entries, budget);
+    }
+    let mut of_object = vec![(Vec::new(), Vec::new()); kinds.len()];
+    for entry in entries {
+        of_object[entry.object].0.push(entry.op);
+        of_object[entry.object].1.push(entry.process);
+    }
+    let mut candidates: Vec<Vec<InitialCandidate>> = Vec::new();
+    for (kind, (ops, processes)) in kinds.iter().zip(&of_object) {
+        match initial_candidates((kind, ops), |index| processes[index], budget) {
+            Ok(found) => candidates.push(found.into_iter().collect()),
+            Err(spent) => return (Err(spent), budget.steps),
+        }
+    }
+    let mut chosen = vec![0; kinds.len()];
+    let mut spent = 0;
+    while let Some(steps) = budget.steps.checked_sub(spent) {
+        let known = |object: usize| candidates[object][chosen[object]].applied_to(&kinds[object]);
+        let known: Vec<ObjectEncoding> = (0..kinds.len()).map(known).collect();
+        let (found, steps) = search(&known, entries, Budget { steps, ..budget });
+        spent += steps + entries.len() as u64;
+        let next = (0..kinds.len()).find(|object| chosen[*object] + 1 < candidates[*object].len());
+        let (Ok(false), Some(next)) = (found, next) else { return (found, spent) };
+        chosen[..next].fill(0);
+        chosen[next] += 1;
+    }
+    (Err(ExhaustedResource::Steps), spent)
+}
+
+fn state_machine<'a>(kind: &'a ObjectEncoding, ops: &[EncodedOperation]) -> Box<dyn StateMachine + 'a> {
+    match kind {
+        ObjectEncoding::Register { initial } => Box::new(RegisterState::new(*initial)),
+        ObjectEncoding::Text { texts, initial } => Box::new(TextState::new(texts, *initial, ops)),
+        ObjectEncoding::Set { reads, initial } => Box::new(SetState::new(reads, initial, ops)),
+        ObjectEncoding::Counter { numbers, initial } => Box::new(CounterState::new(numbers, *initial, ops)),
+        ObjectEncoding::AnyInitial(kind) => state_machine(kind, ops),
+    }
+}
+
+fn search(kinds: &[ObjectEncoding], entries: &[ObjectOperation], budget: Budget) -> SearchOutcome {
     let mut ops: Vec<Vec<EncodedOperation>> = vec![Vec::new(); kinds.len()];
     for entry in entries {
         ops[entry.object].push(entry.op);
@@ -136,13 +179,7 @@ pub(super) fn has_order(
     let entries: Vec<ObjectOperation> =
         entries.iter().filter(|entry| stays[entry.object].next() == Some(true)).copied().collect();
     let lanes = ProcessLanes::new(&entries);
-    let objects = kinds.iter().zip(&ops).map(|(kind, ops)| -> Box<dyn StateMachine + '_> {
-        match kind {
-            ObjectEncoding::Register { initial } => Box::new(RegisterState::new(*initial)),
-            ObjectEncoding::Text { texts, initial } => Box::new(TextState::new(texts, *initial, ops)),
-            ObjectEncoding::Set { reads, initial } => Box::new(SetState::new(reads, initial, ops)),
-        }
-    });
+    let objects = kinds.iter().zip(&ops).map(|(kind, ops)| state_machine(kind, ops));
     let mut prefix = SequentialPrefix {
         lanes: &lanes,
         taken: vec![0; lanes.all.len()],

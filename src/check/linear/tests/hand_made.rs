@@ -69,7 +69,7 @@ fn object(key: Option<HistoryValue>, lines: &[Line]) -> ObjectHistory {
 fn judged(model: ObjectModel, initial: HistoryValue, lines: &[Line]) -> HistoryVerdict {
     let history = History {
         model,
-        initial,
+        initial: initial.into(),
         objects: vec![object(None, lines)],
         uninformative: Vec::new(),
         counts: OutcomeCounts::default(),
@@ -149,11 +149,11 @@ fn a_value_that_nobody_wrote_and_one_read_too_early_are_told_apart() {
     let (lines, words) =
         violated(REGISTER, HistoryValue::Nil, &[(write(1), 0, Some(1)), (read(7), 2, Some(3))]);
     assert_eq!(lines, [11]);
-    assert_eq!(words[1], "Nothing in this history can have left 7, and it began with nil.");
+    assert!(words[1].starts_with("Nothing in this history can have left 7, and it began with nil."));
     let (lines, words) =
         violated(REGISTER, HistoryValue::Nil, &[(read(7), 0, Some(1)), (write(7), 2, Some(3))]);
     assert_eq!(lines, [1, 11]);
-    assert_eq!(words[1], "7 was written only after that: process 1 write 7 on lines 11-12.");
+    assert!(words[1].starts_with("7 was written only after that: process 1 write 7 on lines 11-12."));
 }
 
 #[test]
@@ -264,7 +264,7 @@ fn nothing_read_is_nothing_told_and_a_spent_budget_is_said() {
     lines.push((read(6), 101, Some(102)));
     let history = History {
         model: ObjectModel::CasRegister,
-        initial: number(0),
+        initial: number(0).into(),
         objects: vec![object(None, &lines)],
         uninformative: Vec::new(),
         counts: OutcomeCounts::default(),
@@ -284,7 +284,7 @@ fn any_number_of_threads_gives_the_same_verdicts_and_a_violation_ends_the_race()
     objects[4] = object(Some(number(4)), &[(write(1), 0, Some(1)), (read(0), 2, Some(3))]);
     let history = History {
         model: ObjectModel::CasRegister,
-        initial: number(0),
+        initial: number(0).into(),
         objects,
         uninformative: Vec::new(),
         counts: OutcomeCounts::default(),

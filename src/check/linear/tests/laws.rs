@@ -9,8 +9,15 @@ use crate::check::linear::{
     zones,
 };
 
+/// The number of kinds of small histories: six objects, with a known initial value and with any.
+pub(super) const KINDS: u64 = 12;
+
 /// A small history of one kind: short intervals on few moments, so that endpoints meet.
 pub(super) fn history(dice: &mut Dice, which: u32) -> (ObjectEncoding, Vec<EncodedOperation>) {
+    if let Some(which) = which.checked_sub(6) {
+        let (kind, ops) = history(dice, which);
+        return (ObjectEncoding::AnyInitial(Box::new(kind)), ops);
+    }
     let moments = 3 + dice.below(9);
     let values = 2 + dice.number(3);
     let count = 1 + dice.below(6);
@@ -18,9 +25,10 @@ pub(super) fn history(dice: &mut Dice, which: u32) -> (ObjectEncoding, Vec<Encod
         0 | 1 => (ObjectEncoding::Register { initial: 0 }, values),
         2 => (ObjectEncoding::Register { initial: 0 }, 100),
         3 => {
-            let texts = ["", "a", "b", "ab", "ba", "aab", "aba", "abb"].map(str::to_owned).to_vec();
+            let texts = ["", "a", "b", "ab", "ba", "aab", "aba", "abb", "aa"].map(str::to_owned).to_vec();
             (ObjectEncoding::Text { texts, initial: 0 }, 8)
         }
+        5 => (ObjectEncoding::Counter { numbers: vec![1, 2, -1, 0, 3], initial: 0 }, 5),
         _ => {
             let reads = vec![vec![], vec![0], vec![1], vec![0, 1], vec![0, 2], vec![0, 1, 2]];
             let initial = if dice.below(4) == 0 { vec![0] } else { vec![] };
@@ -34,7 +42,7 @@ pub(super) fn history(dice: &mut Dice, which: u32) -> (ObjectEncoding, Vec<Encod
         let returned = known.then(|| invoked + dice.below(moments / 2 + 1));
         let roll = dice.below(6);
         let act = match (which, roll) {
-            (0 | 3 | 4, 0..3) | (1, 0..2) => EncodedAction::Read(dice.number(values)),
+            (0 | 3..=5, 0..3) | (1, 0..2) => EncodedAction::Read(dice.number(values)),
             (2, 0..4) => {
                 EncodedAction::Read(written[dice.number(u32::try_from(written.len()).unwrap()) as usize])
             }
@@ -47,7 +55,7 @@ pub(super) fn history(dice: &mut Dice, which: u32) -> (ObjectEncoding, Vec<Encod
             }
             (3, 3) => EncodedAction::Write(dice.number(3)),
             (3, _) => EncodedAction::Append(1 + dice.number(2)),
-            (_, 3 | 4) => EncodedAction::Add(dice.number(3)),
+            (5, _) | (_, 3 | 4) => EncodedAction::Add(dice.number(3)),
             (_, _) => EncodedAction::Remove(dice.number(3)),
         };
         EncodedOperation { action: act, invoked, returned }
@@ -57,9 +65,9 @@ pub(super) fn history(dice: &mut Dice, which: u32) -> (ObjectEncoding, Vec<Encod
 }
 
 fn each_small_history(mut look: impl FnMut(u64, &ObjectEncoding, &[EncodedOperation])) {
-    for seed in 0..12_000 {
+    for seed in 0..2_400 * KINDS {
         let mut dice = Dice(seed);
-        let which = u32::try_from(seed % 5).unwrap();
+        let which = u32::try_from(seed % KINDS).unwrap();
         let (kind, ops) = history(&mut dice, which);
         look(seed, &kind, &ops);
     }

@@ -2,14 +2,14 @@
 
 use super::{
     super::sequential::{CombinedHistory, ObjectOperation},
-    laws::history,
+    laws::{KINDS, history},
     *,
 };
 
 /// Two objects of one kind, used by up to three processes, each of which may do several things at a time.
 fn whole(seed: u64) -> CombinedHistory {
     let mut dice = Dice(seed);
-    let which = u32::try_from(seed % 5).unwrap();
+    let which = u32::try_from(seed % KINDS).unwrap();
     let mut kinds = Vec::new();
     let mut entries = Vec::new();
     for object in 0..2 {
@@ -29,6 +29,7 @@ fn whole(seed: u64) -> CombinedHistory {
 /// Some of the unknown outcomes happened, and there is an order of those and of all known ones that keeps what each
 /// process did after something else of its own, and explains every answer.
 fn by_definition(CombinedHistory { kinds, entries }: &CombinedHistory) -> bool {
+    let kinds: Vec<Vec<ObjectEncoding>> = kinds.iter().map(with_every_initial).collect();
     let unknown: Vec<usize> = (0..entries.len()).filter(|n| entries[*n].op.returned.is_none()).collect();
     (0..1_u32 << unknown.len()).any(|chosen| {
         let happened: Vec<ObjectOperation> = (0..entries.len())
@@ -44,16 +45,12 @@ fn by_definition(CombinedHistory { kinds, entries }: &CombinedHistory) -> bool {
             let keeps = (0..order.len()).all(|late| {
                 order[..late].iter().all(|early| !precedes(&happened[order[late]], &happened[*early]))
             });
-            let mut held: Vec<Held> = kinds.iter().map(first).collect();
-            keeps
-                && order.iter().all(|place| {
-                    let ObjectOperation { object, op, .. } = happened[*place];
-                    let next = after(&kinds[object], &held[object], op.action);
-                    next.is_some_and(|next| {
-                        held[object] = next;
-                        true
-                    })
-                })
+            let explains = |object: usize, kind: &ObjectEncoding| {
+                let mut own =
+                    order.iter().map(|place| happened[*place]).filter(|entry| entry.object == object);
+                own.try_fold(first(kind), |held, entry| after(kind, &held, entry.op.action)).is_some()
+            };
+            keeps && (0..).zip(&kinds).all(|(object, kinds)| kinds.iter().any(|kind| explains(object, kind)))
         })
     })
 }
@@ -61,7 +58,7 @@ fn by_definition(CombinedHistory { kinds, entries }: &CombinedHistory) -> bool {
 #[test]
 fn all_objects_together_are_judged_as_the_definition_says() {
     let mut counts = [[0; 2]; 2];
-    for seed in 0..6_000 {
+    for seed in 0..1_200 * KINDS {
         let whole = whole(seed);
         let all: Vec<u32> = (0..).take(whole.entries.len()).collect();
         let expected = by_definition(&whole);

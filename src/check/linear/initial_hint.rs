@@ -1,0 +1,38 @@
+//! Tells when a violation may only mean that the store was not empty. It tries other initial values before it says so.
+
+use super::{
+    Budget,
+    decide::{CheckMethod, decide},
+    problem::{EncodedHistory, known_by},
+    search::LinearizationResult,
+};
+use crate::check::history::{History, HistoryValue, InitialState, ObjectHistory, Operation, shortened};
+
+/// The steps of one attempt, and more for each operation.
+const TRY_STEPS: u64 = 300_000;
+const STEPS_PER_OPERATION: u64 = 8;
+
+/// Sentences for the user, if another initial value explains everything up to the return of `culprit`, which saw `saw`.
+/// Only a witness of one operation is a reason to try other values than `saw`.
+pub(super) fn initial_hint(
+    (history, object): (&History, &ObjectHistory),
+    (culprit, saw): (&Operation, &HistoryValue),
+    witness: &[usize],
+    memory: usize,
+) -> Option<String> {
+    history.initial.known()?;
+    let has_order = |initial: InitialState| {
+        let EncodedHistory { kind, ops } = EncodedHistory::new(object, history.model, &initial);
+        let ops = known_by(&ops, culprit.returned);
+        let budget = Budget { steps: TRY_STEPS + STEPS_PER_OPERATION * ops.len() as u64, memory };
+        decide((&kind, &ops), budget, CheckMethod::Best).result == LinearizationResult::Order
+    };
+    let value = if has_order(saw.clone().into()) {
+        shortened(&saw.to_string())
+    } else if witness.len() == 1 && has_order(InitialState::Any) {
+        "another value".to_owned()
+    } else {
+        return None;
+    };
+    Some(format!("The key may have held {value} at the start: `--initial any` allows that."))
+}

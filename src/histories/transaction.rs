@@ -1,0 +1,32 @@
+//! Recognises transactions, whatever their operation is called. No model judges them: a register would take the steps of a
+//! transaction for a value, and accuse a correct history.
+
+use super::place::{LineColumn, ParseResult};
+use crate::check::history::HistoryValue;
+
+/// The names of the steps of a transaction, in Jepsen and Elle.
+const STEP_NAMES: [&str; 5] = ["r", "w", "append", "read", "write"];
+
+/// Fails if an event with this operation and value belongs to a transaction.
+pub(super) fn refuse_transaction(
+    position: LineColumn,
+    function: Option<&HistoryValue>,
+    value: &HistoryValue,
+) -> ParseResult<()> {
+    let is_keyed =
+        matches!(value, HistoryValue::List(tuple) if tuple.len() == 2 && is_transaction(&tuple[1]));
+    if function.and_then(HistoryValue::name) == Some("txn") || is_keyed || is_transaction(value) {
+        let message = "this is a transaction, and the models here know single operations";
+        return Err(position.error(message, "a checker for transactions judges this history: try Elle"));
+    }
+    Ok(())
+}
+
+/// True for a list of steps such as `[:r key value]`.
+fn is_transaction(value: &HistoryValue) -> bool {
+    let is_step = |step: &HistoryValue| {
+        matches!(step, HistoryValue::List(parts)
+            if parts.len() == 3 && parts[0].name().is_some_and(|name| STEP_NAMES.contains(&name)))
+    };
+    matches!(value, HistoryValue::List(steps) if !steps.is_empty() && steps.iter().all(is_step))
+}

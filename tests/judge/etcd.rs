@@ -1,0 +1,178 @@
+//! Reports of etcd's robustness tests: a correct store is never accused, and each kind of request can show a violation.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use super::{ends, refused};
+
+const ARGUMENTS: [&str; 3] = ["-", "--model", "cas-register"];
+
+fn put(key: &str, value: &str, lease: u64) -> Value {
+    json!({"Type": "put-operation", "Put": {"Key": key, "Value": {"Value": value}, "LeaseID": lease}})
+}
+
+fn delete(key: &str) -> Value {
+    json!({"Type": "delete-operation", "Delete": {"Key": key}})
+}
+
+fn txn(conditions: &[Value], on_success: &[Value], on_failure: &[Value]) -> Value {
+    let txn = json!({"Conditions": conditions, "OperationsOnSuccess": on_success, "OperationsOnFailure": on_failure});
+    json!({"Type": "txn", "Range": null, "Txn": txn})
+}
+
+fn range(options: &Value) -> Value {
+    json!({"Type": "range", "Range": options, "Txn": null})
+}
+
+fn entry(key: &str, value: &str, revision: u64) -> Value {
+    json!({"Key": key, "Value": {"Value": value}, "ModRevision": revision})
+}
+
+/// Requests with their responses, one after another; `slack` lets neighbours overlap.
+fn report(calls: &[(Value, Value)], slack: u64) -> String {
+    let call = |(n, (input, output)): (u64, &(Value, Value))| {
+        let (start, end) = (100 * n - slack * (n % 3), 100 * n + 1 + slack * (n % 4));
+        format!(
+            "{:#}\n",
+            json!({"ClientId": n, "Input": input, "Call": start, "Output": output, "Return": end})
+        )
+    };
+    (10..).zip(calls).map(call).collect()
+}
+
+/// A store that performs one request at a time.
+#[derive(Default)]
+struct CorrectStore {
+    /// Value, revision and lease.
+    keys: BTreeMap<String, (String, u64, u64)>,
+    revision: u64,
+}
+
+impl CorrectStore {
+    fn read(&self, options: &Value) -> Value {
+        let [start, end] = ["Start", "End"].map(|name| options[name].as_str().unwrap_or_default());
+        let found = self.keys.iter().filter(|(key, _)| *key == start || (start..end).contains(&key.as_str()));
+        let limit = if options["Limit"] == 1 { 1 } else { usize::MAX };
+        let shown = |(key, (value, revision, _)): (&String, &(String, u64, u64))| {
+            entry(key, if options["KeysOnly"] == true { "" } else { value }, *revision)
+        };
+        json!({"KVs": found.take(limit).map(shown).collect::<Vec<_>>()})
+    }
+
+    fn step(&mut self, step: &Value) -> Value {
+        let text = |value: &Value| value.as_str().expect("a text").to_owned();
+        if let Some(put) = step.get("Put") {
+            let lease = put["LeaseID"].as_u64().expect("a number");
+            self.keys.insert(text(&put["Key"]), (text(&put["Value"]["Value"]), self.revision, lease));
+            json!({"KVs": null, "Deleted": 0})
+        } else if let Some(delete) = step.get("Delete") {
+            json!({"Deleted": u8::from(self.keys.remove(&text(&delete["Key"])).is_some())})
+        } else {
+            self.read(&step["Range"])
+        }
+    }
+
+    fn revision_of(&self, key: &str) -> u64 {
+        self.keys.get(key).map_or(0, |(_, revision, _)| *revision)
+    }
+
+    fn perform(&mut self, request: &Value) -> Value {
+        self.revision += 1;
+        if let Some(revoke) = request.get("LeaseRevoke") {
+            self.keys.retain(|_, (.., lease)| revoke["LeaseID"] != *lease);
+            return json!({"LeaseRevoke": {}});
+        }
+        let Some(conditions) = request["Txn"]["Conditions"].as_array() else {
+            return json!({"Range": self.read(&request["Range"])});
+        };
+        let failure = conditions
+            .iter()
+            .any(|it| it["ExpectedRevision"] != self.revision_of(it["Key"].as_str().expect("a key")));
+        let steps = &request["Txn"][if failure { "OperationsOnFailure" } else { "OperationsOnSuccess" }];
+        let results: Vec<Value> =
+            steps.as_array().expect("steps").iter().map(|step| self.step(step)).collect();
+        json!({"Txn": {"Failure": failure, "Results": results}, "Revision": self.revision})
+    }
+}
+
+#[test]
+fn a_correct_store_is_never_accused() {
+    for seed in 1..=20_u64 {
+        let mut state = seed;
+        let mut below = |bound: u64| {
+            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            (state >> 33) % bound
+        };
+        let mut store = CorrectStore::default();
+        let mut calls = Vec::new();
+        for n in 0..200 {
+            let first = below(3);
+            let [key, other] = [first, (first + 1) % 3].map(|key| format!("k{key}"));
+            let (value, lease) = (n.to_string(), below(3));
+            let holds = [json!({"Key": key, "ExpectedRevision": store.revision_of(&key) * below(2)})];
+            let get = json!({"Type": "range-operation", "Range": {"Start": key}});
+            let request = match below(9) {
+                0 => txn(&[], &[put(&key, &value, lease)], &[]),
+                1 => txn(&[], &[delete(&key)], &[]),
+                2 => txn(&holds, &[put(&key, &value, 0)], &[get]),
+                3 => txn(&holds, &[delete(&key), put(&other, &value, 0)], &[put(&key, &value, 0)]),
+                4 => txn(&holds, &[get, put(&other, &value, 0)], &[]),
+                5 => json!({"Type": "leaseRevoke", "LeaseRevoke": {"LeaseID": 1 + below(2)}}),
+                6 => range(&json!({"Start": key, "End": "k3", "Limit": below(2), "KeysOnly": below(2) == 0})),
+                _ => range(&json!({"Start": key, "End": ""})),
+            };
+            let fate = below(16);
+            let response = if fate == 0 { Value::Null } else { store.perform(&request) };
+            calls.push((request, if fate < 2 { json!({"Error": "timed out"}) } else { response }));
+        }
+        ends(0, &ARGUMENTS, &report(&calls, seed * 4));
+    }
+}
+
+#[test]
+fn each_kind_of_request_counts_for_what_it_shows() {
+    let done = |revision: u64| json!({"Txn": {"Failure": false}, "Revision": revision});
+    let found = |entries: &[Value]| json!({"Range": {"KVs": entries}});
+    let get = |entries: &[Value]| (range(&json!({"Start": "a", "End": ""})), found(entries));
+    let list = |options: Value| (range(&options), found(&[]));
+    let if_first =
+        |value: &str| txn(&[json!({"Key": "a", "ExpectedRevision": 2})], &[put("a", value, 0)], &[]);
+    let second = |output: Value| (txn(&[], &[put("a", "2", 0)], &[]), output);
+    let revoke = |lease: u64| (json!({"Type": "leaseRevoke", "LeaseRevoke": {"LeaseID": lease}}), json!({}));
+    // The 32-bit FNV-1a hash of the alphabet.
+    let hashed = json!({"Key": "a", "Value": {"Hash": 0xb0bc_0c82_u32}, "ModRevision": 3});
+    for (exit, calls) in [
+        (0, vec![get(&[entry("a", "1", 2)])]),
+        (1, vec![get(&[])]),
+        (1, vec![list(json!({"Start": "a", "End": "b"}))]),
+        (1, vec![list(json!({"Start": "", "End": "\0"}))]),
+        (3, vec![list(json!({"Start": "", "End": "a"}))]),
+        (3, vec![list(json!({"Start": "a", "End": "", "Revision": 1}))]),
+        (0, vec![(if_first("2"), done(3))]),
+        (1, vec![(if_first("2"), done(3)), (if_first("3"), done(4))]),
+        (1, vec![(txn(&[], &[delete("a")], &[]), done(3)), get(&[entry("a", "1", 2)])]),
+        (1, vec![(txn(&[], &[delete("a")], &[]), json!({"Txn": {"Results": [{"Deleted": 0}]}}))]),
+        (0, vec![second(json!({"Error": "EOF"})), get(&[entry("a", "1", 2)]), get(&[entry("a", "2", 3)])]),
+        (1, vec![second(json!({"ClientError": "refused"})), get(&[entry("a", "2", 3)])]),
+        (0, vec![revoke(7), get(&[])]),
+        (1, vec![revoke(8), get(&[])]),
+        (0, vec![(txn(&[], &[put("a", "abcdefghijklmnopqrstuvwxyz", 0)], &[]), done(3)), get(&[hashed])]),
+        (3, vec![(json!({"Type": "compact", "Compact": {"Revision": 1}}), json!({"Revision": -1}))]),
+    ] {
+        let first = (txn(&[], &[put("a", "1", 7)], &[]), done(2));
+        let report = report(&[vec![first], calls].concat(), 0);
+        let output = super::judge(&ARGUMENTS, report.as_bytes());
+        assert_eq!(output.status.code(), Some(exit), "{report}{output:?}");
+    }
+}
+
+#[test]
+fn operations_of_porcupine_are_read_if_they_are_etcds() {
+    for model in ["register", "cas-register", "kv"] {
+        let told = ends(0, &["tests/cases/porcupine-operations.json", "--model", model], "");
+        assert!(told.contains("read as etcd; 2 operations ok"), "{told}");
+    }
+    let other = r#"{"ClientId": 0, "Input": {"Op": 1}, "Call": 1, "Output": {}, "Return": 2}"#;
+    assert!(refused(&ARGUMENTS, other.as_bytes()).contains("only etcd's"));
+}
