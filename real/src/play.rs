@@ -108,6 +108,9 @@ impl PresetPlayer<'_> {
             StepTiming::At(at) => self.sleep_until(Duration::from_nanos(at.0)),
             StepTiming::AtPosition(moment) => self.sleep_until(Duration::from_nanos(moment.at.0)),
             StepTiming::After(span) => self.sleep_until(before + to_duration(*span)),
+            StepTiming::Since { step, span, .. } => {
+                self.sleep_until(self.record.step_ends[*step] + to_duration(*span))
+            }
             StepTiming::When(condition, limit) => {
                 if !self.wait(condition, to_duration(*limit))? {
                     return Ok(false);

@@ -22,7 +22,7 @@ pub fn hours_as_minutes(scenario: &Scenario) -> Scenario {
     };
     let mut scenario = scenario.clone();
     for step in &mut scenario.script {
-        if let StepTiming::After(span) = &mut step.timing {
+        if let StepTiming::After(span) | StepTiming::Since { span, .. } = &mut step.timing {
             shorten(span);
         }
         if let StepAction::Pause(span) = &mut step.action {

@@ -77,6 +77,8 @@ pub(super) struct ScriptRunner {
     acted_at: Option<SimTime>,
     /// When the step before was done.
     done_at: SimTime,
+    /// By step: when it was done. Valid for the steps before `next`.
+    step_ends: Vec<SimTime>,
 }
 
 impl RunTarget {
@@ -180,7 +182,8 @@ impl SessionReplay {
 
 impl ScriptRunner {
     pub(super) fn new(scenario: Arc<Scenario>) -> Self {
-        Self { scenario, next: 0, acted_at: None, done_at: SimTime::ZERO }
+        let step_ends = vec![SimTime::ZERO; scenario.script.len()];
+        Self { scenario, next: 0, acted_at: None, done_at: SimTime::ZERO, step_ends }
     }
 
     /// A runner at the end of the script.
@@ -217,12 +220,18 @@ impl ScriptRunner {
         let mut after = self.clone();
         after.go_to(self.next + 1, redone.at.at);
         if after.performed(redone) == Some(self.next) {
-            *self = after;
+            self.end_step(redone.at.at);
         }
     }
 
     pub(super) fn go_to(&mut self, step: usize, done_at: SimTime) {
         (self.next, self.acted_at, self.done_at) = (step, None, done_at);
+    }
+
+    /// The next step is done.
+    fn end_step(&mut self, at: SimTime) {
+        self.step_ends[self.next] = at;
+        self.go_to(self.next + 1, at);
     }
 
     /// The next step will perform its action again.
@@ -279,6 +288,7 @@ impl ScriptRunner {
             StepTiming::At(time) => Some(RunTarget::Time(*time)),
             StepTiming::AtPosition(moment) => Some(RunTarget::Moment(*moment)),
             StepTiming::After(span) => Some(RunTarget::Time(self.done_at + *span)),
+            StepTiming::Since { step, span, .. } => Some(RunTarget::Time(self.step_ends[*step] + *span)),
             StepTiming::When(condition, limit) => {
                 Some(RunTarget::Condition { condition: condition.clone(), deadline: self.done_at + *limit })
             }
@@ -287,7 +297,7 @@ impl ScriptRunner {
 
     fn finish(&mut self, step: &ScriptStep, timeline: &Timeline, failed: Option<String>) -> RunnerPoll {
         let index = self.next;
-        self.go_to(index + 1, timeline.position().at);
+        self.end_step(timeline.position().at);
         let verdicts = if failed.is_none() { verdicts(step, timeline) } else { Vec::new() };
         let said = match &step.action {
             StepAction::Say(text) => Some(LessonPrompt::Text(Arc::clone(text))),

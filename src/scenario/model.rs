@@ -97,7 +97,14 @@ pub enum StepTiming {
     At(SimTime),
     /// At an exact position of the simulation. Saved sessions have it for each command.
     AtPosition(RunPosition),
+    /// This long after the end of the step before.
     After(SimDuration),
+    /// `span` after the end of an earlier step, which has this index in the script and this label.
+    Since {
+        step: usize,
+        label: Arc<str>,
+        span: SimDuration,
+    },
     /// Once the condition holds; an error if it does not within the limit.
     When(Condition, SimDuration),
 }

@@ -74,6 +74,7 @@ static STEP: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
         KeyConstraint::OneUnless { what: "action", of: &ACTIONS, alone: "note" },
         KeyConstraint::AtMostOne { of: &["at", "after", "when"] },
         KeyConstraint::OnlyWith { keys: &["step"], of: &["at"] },
+        KeyConstraint::OnlyWith { keys: &["since"], of: &["after"] },
         KeyConstraint::OnlyWith { keys: &["within"], of: &["when", "until"] },
         KeyConstraint::RequiresOne { key: "predict", of: &["choices"] },
         KeyConstraint::OnlyWith { keys: &["choices"], of: &["predict"] },

@@ -33,6 +33,7 @@ pub fn step_text(step: &ScriptStep, focus: KeyId, names: &DisplayNames) -> Strin
             format!("{action} at {time}")
         }
         StepTiming::After(span) => format!("{action} after {span}"),
+        StepTiming::Since { label, span, .. } => format!("{action} {span} after {label}"),
         StepTiming::When(when, _) => format!("{action} when {}", condition(when)),
     }
 }

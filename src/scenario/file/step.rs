@@ -27,8 +27,12 @@ pub struct StepConfig {
     /// The exact moment within that instant: the number of events and commands since the start. Saved sessions have it, so
     /// that they replay exactly. Stands beside `at`. Default: any moment of the instant.
     pub step: Option<u64>,
-    /// When: this long after the previous step.
+    /// When: this long after the previous step, or after the step that `since` names.
     pub after: Option<SimDuration>,
+    /// The `label` of an earlier step, from whose end `after` counts. Stands beside `after`. Default: the previous step.
+    pub since: Option<String>,
+    /// A name for this step, which `since` of a later step can use. Default: none.
+    pub label: Option<String>,
     /// When: as soon as this is true.
     pub when: Option<ConditionConfig>,
     /// How long a `when` or `until` may take before it is an error. Default: 60s.

@@ -27,6 +27,8 @@ pub(super) struct ScriptState {
     choices: Option<BTreeMap<char, Vec<Value>>>,
     /// The latest `at` and its place.
     last_at: Option<(SimTime, DocumentPath)>,
+    /// By label: the index of the step in the resolved script, and the place of the label.
+    labels: BTreeMap<String, (usize, DocumentPath)>,
     /// The offset of each replica's clock by now, in nanoseconds.
     skews: Vec<i64>,
     /// The latest `workload` step.
@@ -45,6 +47,7 @@ impl PresetResolver<'_> {
         let mut state = ScriptState {
             choices: None,
             last_at: None,
+            labels: BTreeMap::new(),
             skews: replicas.iter().map(|replica| replica.skew).collect(),
             workload: None,
         };
@@ -64,6 +67,9 @@ impl PresetResolver<'_> {
             }
             let note = step.note.as_deref().map(|note| note.trim_end().into());
             script.push(ScriptStep { timing, action: last, claim, note, line, text });
+            if let Some(label) = &step.label {
+                self.add_label(label, script.len() - 1, &mut state, &at.key("label"));
+            }
         }
         script
     }
@@ -95,13 +101,42 @@ impl PresetResolver<'_> {
             step.step
                 .map_or(StepTiming::At(time), |step| StepTiming::AtPosition(RunPosition { step, at: time }))
         } else if let Some(span) = step.after {
-            StepTiming::After(self.span(span, &at.key("after")))
+            let span = self.span(span, &at.key("after"));
+            let Some(label) = &step.since else { return StepTiming::After(span) };
+            let earlier = self.labelled_step(label, state, &at.key("since"));
+            StepTiming::Since { step: earlier, label: label.as_str().into(), span }
         } else if let Some(condition) = &step.when {
             let condition = self.condition(condition, &at.key("when"));
             StepTiming::When(condition, self.wait_limit(step, at))
         } else {
             StepTiming::Next
         }
+    }
+
+    fn add_label(&mut self, label: &str, step: usize, state: &mut ScriptState, at: PathRef) {
+        self.check_name("step", label, at);
+        if let Some((_, first)) = state.labels.insert(label.to_owned(), (step, at.path())) {
+            let message = format!("two steps have the label {}", quoted(label));
+            self.add_related_error(at, message, "give each step its own label", (&first, "the earlier step"));
+        }
+    }
+
+    /// The index of the earlier step with this label; 0 after an error.
+    fn labelled_step(&mut self, label: &str, state: &ScriptState, at: PathRef) -> usize {
+        if let Some((step, _)) = state.labels.get(label) {
+            return *step;
+        }
+        let message = format!("no earlier step has the label {}", quoted(label));
+        if state.labels.is_empty() {
+            self.add_error(
+                at,
+                message,
+                "write this name as `label` beside the step from which the time counts",
+            );
+        } else {
+            self.report.add_unknown_name(&at.path(), message, label, state.labels.keys().map(String::as_str));
+        }
+        0
     }
 
     fn wait_limit(&mut self, step: &StepConfig, at: PathRef) -> SimDuration {
