@@ -79,7 +79,7 @@ impl SpeakerPrompt {
     }
 }
 
-/// The choice that the first read before the next question must return.
+/// The choice that the first `answer` before the next question names.
 fn find_answer(after: &[ScriptStep], choices: &[PredictionChoice]) -> Option<PredictionChoice> {
     let mut until_next = after.iter().take_while(|step| !matches!(step.action, StepAction::Predict { .. }));
     let returned = until_next.find_map(|step| match &step.action {

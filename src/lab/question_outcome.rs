@@ -1,17 +1,16 @@
-//! The right answer to a question for the class, taken from what the read really returned.
+//! The right answer to a question for the class, taken from how its read or write really ended.
 
 use crate::{
-    action::{Command, KeyOperation},
+    action::Command,
     classroom::participants::AnswerState,
     data::Value,
     scenario::{PredictionChoice, StepAction},
-    sim::OperationOutcome,
 };
 
 use super::Snapshot;
 
 /// `after` is the step after the question. The result is worded like a choice if it equals one, and `None` until the
-/// read is done.
+/// operation is done.
 pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
     let steps = snapshot.scenario.script.iter().enumerate().skip(after);
     let steps = steps.take_while(|(_, step)| !matches!(step.action, StepAction::Predict { .. }));
@@ -19,7 +18,7 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
         StepAction::Read { command: Command::Submit(read), returns } => Some((index, read, returns.as_ref())),
         _ => None,
     });
-    // A read with an expected answer belongs to the question, else a read that follows at once.
+    // An operation with an expected answer belongs to the question, else a read that follows at once.
     let is_answer = |(index, _, returns): &(usize, _, Option<_>)| returns.is_some() || *index == after;
     let reads: Vec<_> = reads.filter(is_answer).collect();
     let expecting = reads.iter().find(|(.., returns)| returns.is_some());
@@ -30,10 +29,17 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
         return None;
     }
     let operation = snapshot.operations.operations.iter().rev().find(|operation| {
-        (operation.client, operation.key) == (read.client, read.key) && *operation.act == KeyOperation::Read
+        (operation.client, operation.key) == (read.client, read.key) && *operation.act == read.action
     })?;
-    if !operation.answer.as_ref().is_some_and(OperationOutcome::is_ok) {
-        return Some(AnswerState::Known(PredictionChoice::ERROR.into()));
+    let right = operation.answer.as_ref().map_or(&[PredictionChoice::ERROR][..], PredictionChoice::matching);
+    if let Some(general) = right.last() {
+        let offered = snapshot.scenario.script[..after].iter().rev().find_map(|step| match &step.action {
+            StepAction::Predict { choices, .. } => Some(choices),
+            _ => None,
+        });
+        let chosen =
+            offered.into_iter().flatten().map(|choice| &*choice.text).find(|text| right.contains(text));
+        return Some(AnswerState::Known(chosen.unwrap_or(general).into()));
     }
     let sorted = |mut values: Vec<Value>| {
         values.sort();

@@ -310,18 +310,19 @@ impl ScriptRunner {
     }
 }
 
-/// Judges the expected answer of a read, and the claim of the step.
+/// Judges the expected answer of an operation, and the claim of the step.
 fn verdicts(step: &ScriptStep, timeline: &Timeline) -> Vec<(String, Verdict)> {
     let judge = |condition: &Condition| timeline.ledger().judge(condition, timeline.simulation());
     let mut verdicts = Vec::new();
     if let StepAction::Read { returns: Some(values), .. } = &step.action {
-        let violated = |text: &str| Verdict::from_evidence(Some(text.into()), timeline.position());
-        let expects_error = PredictionChoice::describe(values) == PredictionChoice::ERROR;
-        let verdict = match (expects_error, has_failed(step, timeline)) {
-            (true, true) => Verdict::Holds,
-            (true, false) => violated("the read was answered"),
-            (false, true) => violated("the read got no answer"),
-            (false, false) => judge(&Condition::LastRead(ReadCondition::Returns(values.clone()))),
+        let (expected, right) = (PredictionChoice::describe(values), matching_choices(step, timeline));
+        let verdict = match right.first() {
+            None => judge(&Condition::LastRead(ReadCondition::Returns(values.clone()))),
+            Some(_) if right.contains(&&*expected) => Verdict::Holds,
+            Some(right) => {
+                let text = format!("the right choice is `{right}`, not `{expected}`");
+                Verdict::from_evidence(Some(text), timeline.position())
+            }
         };
         verdicts.push(("the answer".to_owned(), verdict));
     }
@@ -329,11 +330,12 @@ fn verdicts(step: &ScriptStep, timeline: &Timeline) -> Vec<(String, Verdict)> {
     verdicts
 }
 
-/// True if the last operation of the step's client has failed.
-fn has_failed(step: &ScriptStep, timeline: &Timeline) -> bool {
-    let Some(ClientOperation { client, .. }) = submitted(step) else { return false };
-    let last = timeline.history().operations.iter().rev().find(|operation| operation.client == *client);
-    last.and_then(|last| last.answer.as_ref()).is_some_and(|answer| !answer.is_ok())
+/// The choices that are right for the operation of the step; empty if it is a read that was answered.
+fn matching_choices(step: &ScriptStep, timeline: &Timeline) -> &'static [&'static str] {
+    let Some(ClientOperation { client, key, action, .. }) = submitted(step) else { return &[] };
+    let mut newest_first = timeline.history().operations.iter().rev();
+    let last = newest_first.find(|it| (it.client, it.key) == (*client, *key) && *it.act == *action);
+    last.and_then(|last| last.answer.as_ref()).map_or(&[], PredictionChoice::matching)
 }
 
 fn perform(step: &ScriptStep, timeline: &mut Timeline) -> Result<(), String> {

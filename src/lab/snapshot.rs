@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::{cmp::Reverse, sync::Arc};
 
 use crate::{
-    action::{Command, RoutingPolicy},
+    action::{Command, KeyOperation, RoutingPolicy},
     base::{ClientId, KeyId, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId, ZoneId},
     check::{
         Anomalies, Anomaly, AnomalyKind, ForecastResult, GuaranteeTally, Loss, Meters, PropertyVerdict,
@@ -323,7 +323,8 @@ impl Snapshot {
         let node = read.node.unwrap_or(client.node);
         let asks_one = settings.protocol.read_targets().is_none()
             || settings.block_for(level, self.zone_of(node)).count <= 1;
-        (client.policy.route == RoutingPolicy::Fixed && asks_one && read.key == self.focus).then_some(node)
+        let reads_focus = read.action == KeyOperation::Read && read.key == self.focus;
+        (client.policy.route == RoutingPolicy::Fixed && asks_one && reads_focus).then_some(node)
     }
 
     /// The replica that has been stale for the longest time, unless a question hides it.

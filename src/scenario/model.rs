@@ -8,7 +8,7 @@ use crate::{
     base::{ClientId, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime},
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network},
-    protocol::{Topology, replica_of},
+    protocol::{OperationOutcome, Topology, replica_of},
 };
 
 /// A checked preset. Indices in it are in range; levels can be met by N replicas; there is at least one
@@ -113,7 +113,7 @@ pub enum StepTiming {
 pub enum StepAction {
     /// Gives a command.
     Do(Command),
-    /// Gives a command and waits for its answer, which must be `returns` if that is set.
+    /// Submits a read or a write and waits for its end, which must match the choice `returns` if that is set.
     Read { command: Command, returns: Option<Vec<Value>> },
     /// Shown to everybody.
     Say(Arc<str>),
@@ -134,8 +134,26 @@ pub struct PredictionChoice {
 }
 
 impl PredictionChoice {
-    /// The choice for a read that is refused or times out.
+    /// The choice for an acknowledged write.
+    pub const OK: &str = "OK";
+    /// The choice for an operation that certainly did not happen.
+    pub const REFUSED: &str = "refused";
+    /// The choice for an operation without an answer in time.
+    pub const TIMEOUT: &str = "a timeout";
+    /// The choice for any failure, refusals and timeouts included.
     pub const ERROR: &str = "an error";
+    pub const FAILURES: [&str; 3] = [Self::REFUSED, Self::TIMEOUT, Self::ERROR];
+
+    /// The choices that are right for `outcome`, the most general last. Empty if a read was answered: its values decide.
+    pub fn matching(outcome: &OperationOutcome) -> &'static [&'static str] {
+        match outcome {
+            OperationOutcome::Found(_) => &[],
+            OperationOutcome::TimedOut { .. } => &[Self::TIMEOUT, Self::ERROR],
+            _ if outcome.is_ok() => &[Self::OK],
+            _ if outcome.is_refusal() => &[Self::REFUSED, Self::ERROR],
+            _ => &[Self::ERROR],
+        }
+    }
 
     /// What a read that returns these is called among the choices.
     pub fn describe(values: &[Value]) -> String {

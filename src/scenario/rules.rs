@@ -78,7 +78,7 @@ static STEP: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
         KeyConstraint::OnlyWith { keys: &["within"], of: &["when", "until"] },
         KeyConstraint::RequiresOne { key: "predict", of: &["choices"] },
         KeyConstraint::OnlyWith { keys: &["choices"], of: &["predict"] },
-        KeyConstraint::OnlyWith { keys: &["answer"], of: &["read"] },
+        KeyConstraint::OnlyWith { keys: &["answer"], of: &OPERATIONS },
     ]
 });
 

@@ -74,7 +74,7 @@ impl PresetResolver<'_> {
         }
     }
 
-    /// Reports questions without a later read that names the right choice.
+    /// Reports questions without a later operation that names the right choice.
     fn check_questions(&mut self, steps: &[StepConfig]) {
         let script = BorrowedPath::Root.key("script");
         for (index, _) in steps.iter().enumerate().filter(|(_, step)| step.predict.is_some()) {

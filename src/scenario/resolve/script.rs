@@ -183,7 +183,13 @@ impl PresetResolver<'_> {
                 StepAction::Predict { question: question.trim_end().into(), choices }
             }
             step => match self.command(step, state, at) {
-                Some(command) => StepAction::Do(command),
+                Some(command) => match &step.answer {
+                    Some(letter) => StepAction::Read {
+                        command,
+                        returns: self.write_answer(letter, state, &at.key("answer")),
+                    },
+                    None => StepAction::Do(command),
+                },
                 // A note by itself takes no time.
                 None if step.note.is_some() => StepAction::Pause(SimDuration::ZERO),
                 None => return Vec::new(),
@@ -224,6 +230,13 @@ impl PresetResolver<'_> {
                 }
             }
         }
+        let is_offered = |text: &str| choices.iter().any(|choice| *choice.text == *text);
+        let special =
+            [PredictionChoice::REFUSED, PredictionChoice::TIMEOUT].into_iter().find(|text| is_offered(text));
+        if let Some(special) = special.filter(|_| is_offered(PredictionChoice::ERROR)) {
+            let message = format!("`an error` includes `{special}`, so two choices can be right");
+            self.add_error(at, message, "offer `refused` and `a timeout`, or `an error` alone");
+        }
         state.choices = Some(outcomes);
         choices
     }
@@ -243,6 +256,17 @@ impl PresetResolver<'_> {
             self.add_error(at, message, format!("the choices are {}", letters.join(", ")));
         }
         values
+    }
+
+    /// As [`Self::answer`], and reports a choice that only a read can have.
+    fn write_answer(&mut self, letter: &str, state: &ScriptState, at: PathRef) -> Option<Vec<Value>> {
+        let values = self.answer(letter, state, at)?;
+        let text = PredictionChoice::describe(&values);
+        if text != PredictionChoice::OK && !PredictionChoice::FAILURES.contains(&&*text) {
+            let message = format!("a write cannot end with {}", quoted(&text));
+            self.add_error(at, message, "its choices are `OK`, `refused`, `a timeout` and `an error`");
+        }
+        Some(values)
     }
 
     pub(super) fn skew_clock(&mut self, skew: &SkewStep, state: &mut ScriptState, at: PathRef) -> Command {

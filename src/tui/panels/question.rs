@@ -109,7 +109,7 @@ fn choice_line(
         None if is_marked && is_open => (selected, paint.style(ColourRole::Selected)),
         None => (if is_marked { selected } else { " " }, paint.theme.value(&choice.text)),
     };
-    let shape = if *choice.text == *PredictionChoice::ERROR {
+    let shape = if PredictionChoice::FAILURES.contains(&&*choice.text) {
         paint.glyphs.anomaly
     } else {
         paint.shape(&choice.text)
