@@ -118,8 +118,15 @@ impl<'a> ScriptEncoder<'a> {
         let level = operation.level.map(level);
         match operation.action {
             KeyOperation::Read => step.read = Some(file::ReadStep { by, at, key, level }),
-            KeyOperation::Write { value: Value::Tombstone, context: CausalContext::Last, stamp: None } => {
-                step.delete = Some(file::DeleteStep { by, at, key, level });
+            KeyOperation::Write { value: Value::Tombstone, context, stamp: None } => {
+                let if_version = match context {
+                    CausalContext::Last => None,
+                    CausalContext::Conditional(WritePrecondition::LastRead) => {
+                        Some(file::VersionPrecondition::Last)
+                    }
+                    _ => return None,
+                };
+                step.delete = Some(file::DeleteStep { by, at, key, level, if_version });
             }
             KeyOperation::Write { value, context, stamp } => {
                 let requires = |precondition| context == CausalContext::Conditional(precondition);

@@ -230,6 +230,8 @@ pub struct DeleteStep {
     pub key: String,
     /// How many replicas must store the deletion. Default: the client's level.
     pub level: Option<ConsistencyLevelConfig>,
+    /// Under a primary: it is refused unless the key still has this version.
+    pub if_version: Option<VersionPrecondition>,
 }
 
 /// A client counts up or down.

@@ -131,8 +131,10 @@ impl PresetResolver<'_> {
     fn delete(&mut self, delete: &DeleteStep, at: PathRef) -> Command {
         self.require_register(&delete.key, "deleted", at);
         let fields = (&delete.by, &delete.at, &*delete.key, delete.level);
-        let action =
-            KeyOperation::Write { value: Value::Tombstone, context: CausalContext::Last, stamp: None };
+        let context = delete.if_version.map_or(CausalContext::Last, |VersionPrecondition::Last| {
+            self.conditional_write(WritePrecondition::LastRead, &at.key("if_version"))
+        });
+        let action = KeyOperation::Write { value: Value::Tombstone, context, stamp: None };
         self.submit(fields, LevelUsage::Write, action, at)
     }
 
