@@ -77,8 +77,8 @@ impl Command {
     }
 }
 
-/// A fault of one message in flight. Replication streams and ordered links refuse faults that would let a message overtake
-/// another.
+/// A fault of one message in flight. Replication connections refuse all faults, other connections duplicates, and ordered
+/// links those that would let a message overtake another.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MessageFault {
     /// It arrives now, if no partition stops it.

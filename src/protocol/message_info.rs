@@ -59,6 +59,11 @@ pub struct MessageHeader<'a> {
 }
 
 impl MessageHeader<'_> {
+    /// True on the connection for writes, whose receiver relies on their order.
+    pub(crate) fn is_on_replication_channel(&self) -> bool {
+        self.channel == Some(1)
+    }
+
     pub(super) fn of(kind: MessageKind) -> Self {
         let (channel, attempt, own_cause, carries, op, asks) = (None, 0, None, None, None, None);
         Self { kind, channel, attempt, own_cause, carries, op, asks }

@@ -95,8 +95,10 @@ pub enum CommandError {
     NoWorkload,
     #[error("that message is not on its way any more")]
     NoSuchMessage,
-    #[error("a replication stream is a connection: partition its link or slow it down instead")]
+    #[error("the replication connection keeps its messages in order: partition its link or slow it down")]
     PartOfStream,
+    #[error("that message travels over TCP, which discards a second copy: delay, hold or drop it")]
+    NoDuplicates,
     #[error("messages on that link keep their order: let the link reorder first (L)")]
     FifoLink,
     #[error("a delay must be above 0")]

@@ -129,9 +129,14 @@ impl Simulation {
         let in_flight = self.find_in_flight(id);
         ensure(is_held || in_flight.is_some(), CommandError::NoSuchMessage)?;
         ensure(fault != MessageFault::Delay(SimDuration::ZERO), CommandError::ZeroDelay)?;
+        if let Some(message) = in_flight.or_else(|| self.held_messages().find(|message| message.id == id)) {
+            // Requests, answers, votes and probes each stand for themselves: others may overtake them.
+            let header = message.body.header();
+            ensure(!header.is_on_replication_channel(), CommandError::PartOfStream)?;
+            ensure(header.channel.is_none() || fault != MessageFault::Duplicate, CommandError::NoDuplicates)?;
+        }
         // Other messages have overtaken a held one already, so the link's order does not matter.
         let Some(message) = in_flight else { return Ok(()) };
-        ensure(message.body.header().channel.is_none(), CommandError::PartOfStream)?;
         let keeps_order = self.network.profile(message.from, message.to).order == DeliveryOrder::Fifo;
         let may_reorder = !matches!(fault, MessageFault::Drop | MessageFault::Duplicate);
         ensure(!(keeps_order && may_reorder), CommandError::FifoLink)
