@@ -20,9 +20,9 @@ pub use crate::protocol::{
         TombstoneRules,
     },
     primary::policy::{
-        DisconnectedReads, FailoverMode, MonitorRules, NonPrimaryWrites, PrimaryPolicy, ReadConsistency,
-        ReadPreference, RegionPolicy, RegionReplication, ReplicaSet, ReplicaWait, SingleWriteRegion,
-        StalenessBound, majority,
+        DisconnectedReads, FailoverMode, MonitorRules, NonPrimaryWrites, PrimaryAccess, PrimaryPolicy,
+        ReadConsistency, ReadPreference, RegionPolicy, RegionReplication, ReplicaSet, ReplicaWait,
+        SingleWriteRegion, StalenessBound, majority,
     },
 };
 pub use client::{ClientChange, ClientPolicy, GuaranteeFallback, RoutingPolicy, SessionMechanism};

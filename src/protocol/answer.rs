@@ -37,6 +37,8 @@ pub enum OperationOutcome {
     NoReplicas { good: u16, required: u16 },
     /// The replica is not the primary and refused (READONLY).
     NotPrimary { primary: Option<NodeId> },
+    /// The primary is read-only and refused the write.
+    ReadOnly { primary: NodeId },
     /// The condition of a conditional write did not hold, and the write did not happen. `found` is the
     /// current version.
     ConditionFailed { found: Option<WriteId> },

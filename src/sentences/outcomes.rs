@@ -11,8 +11,8 @@ use crate::{
         DisplayNames,
         OperationOutcome::{
             self, ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected, Found,
-            NoReplicas, NotFresh, NotPrimary, PrimaryUnreachable, Throttled, TimedOut, Unavailable, Waited,
-            Written,
+            NoReplicas, NotFresh, NotPrimary, PrimaryUnreachable, ReadOnly, Throttled, TimedOut, Unavailable,
+            Waited, Written,
         },
     },
 };
@@ -75,6 +75,11 @@ pub fn outcome_text(
             "READONLY",
             format!("{replica} takes no writes, and knows no primary"),
             "Wait until there is a primary.",
+        ),
+        ReadOnly { primary } => text(
+            "READONLY",
+            format!("{} is read-only and refuses all writes", names.node(*primary)),
+            "Let it accept writes again (access: read_write).",
         ),
         ConditionFailed { found } => text(
             "CONDITION",
@@ -146,6 +151,7 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
         Unavailable { .. } => "unavailable",
         NoReplicas { .. } => "no_replicas",
         NotPrimary { .. } => "not_primary",
+        ReadOnly { .. } => "read_only",
         ConditionFailed { .. } => "condition_failed",
         Throttled { .. } => "throttled",
         CoordinatorDown => "coordinator_down",

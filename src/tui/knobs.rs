@@ -57,6 +57,7 @@ knobs! {
     MinReplicas "min replicas" repair::min_replicas, None;
     MaxLag "  max lag" repair::max_lag, Some(repair::MAX_LAG);
     ReadPreference "reads from" repair::reads_from, None;
+    PrimaryAccess "access" repair::access, None;
     Elsewhere "other writes" |it| fixed(OtherWrites(repair::single_primary(it)?.writes_elsewhere)), None;
     Failover "failover" |it| fixed(Rule(protocol(it).failover_description().ok_or(NO_LEADER)?)), None;
     Durability "durability" |it| fixed(Disk(protocol(it).durability())), None;

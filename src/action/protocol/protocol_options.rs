@@ -10,7 +10,7 @@ use crate::{
     action::variant_name::variant_name,
     protocol::{
         leaderless::policy::{CoordinatorRule, LeaderlessPolicy, ReadRepair},
-        primary::policy::ReadPreference,
+        primary::policy::{PrimaryAccess, ReadPreference},
         table::{each_protocol, type_in},
     },
 };
@@ -149,5 +149,10 @@ rules! {
     ReadPreference reads_from in Primary {
         Primary "only the primary answers reads" "only who takes itself for the primary answers reads",
         Any "every replica answers reads" "every member answers reads: a replica may be behind its primary",
+    }
+    /// Under a primary: whether it accepts writes.
+    PrimaryAccess access in Primary {
+        ReadWrite "the primary accepts writes" "the primary accepts reads and writes",
+        ReadOnly "the primary is read-only" "the primary refuses writes, and still answers reads",
     }
 }

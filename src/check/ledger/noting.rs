@@ -128,6 +128,7 @@ impl Ledger {
             | OperationOutcome::NotPrimary { primary: Some(_) }
             | OperationOutcome::ClientLeft => return,
             OperationOutcome::NotPrimary { primary: None } => "it knows of no primary".to_owned(),
+            OperationOutcome::ReadOnly { .. } => "the primary is read-only".to_owned(),
             OperationOutcome::Unavailable { required, alive } => {
                 format!("{required} replicas must answer, {alive} are believed up")
             }

@@ -41,6 +41,8 @@ pub struct PrimaryPolicy {
     /// `repl-diskless-sync-delay`).
     pub sync_delay: SimDuration,
     pub writes_elsewhere: NonPrimaryWrites,
+    /// Whether the primary accepts writes (MySQL: `read_only`).
+    pub access: PrimaryAccess,
     /// By node: the lowest number is promoted first, 0 never (Redis: `replica-priority`, 100). In an election
     /// of members only the 0 counts.
     pub priorities: Vec<u16>,
@@ -93,6 +95,17 @@ pub enum NonPrimaryWrites {
     /// It forwards the request to the primary.
     // To the primary that it knows, as a driver would.
     Redirect,
+}
+
+/// Whether the primary accepts writes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum PrimaryAccess {
+    /// It accepts reads and writes.
+    ReadWrite,
+    /// It refuses writes. It stays primary, answers reads, and replicates the writes that it has.
+    ReadOnly,
 }
 
 /// Who may promote another member.
@@ -155,6 +168,7 @@ impl PrimaryPolicy {
             cut_off: DisconnectedReads::Answer,
             sync_delay: SimDuration::ZERO,
             writes_elsewhere: NonPrimaryWrites::Redirect,
+            access: PrimaryAccess::ReadWrite,
             priorities: vec![Self::DEFAULT_PRIORITY; count],
             failover: FailoverMode::Manual,
             durability: Durability::Journal,

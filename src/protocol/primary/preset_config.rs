@@ -7,7 +7,7 @@ use serde::Deserialize;
 use crate::{
     action::{
         self, ClusterSettings, ConsistencyLevel, DisconnectedReads, MonitorRules, NonPrimaryWrites,
-        PrimaryPolicy, Protocol, ReadPreference, ReplicaSet,
+        PrimaryAccess, PrimaryPolicy, Protocol, ReadPreference, ReplicaSet,
     },
     base::{NodeId, SimDuration},
     scenario::{
@@ -53,6 +53,8 @@ pub struct PrimaryConfig {
     pub sync_delay: Option<SimDuration>,
     /// What a replica does with a request that only the primary may serve. Default: `redirect`.
     pub writes_elsewhere: Option<NonPrimaryWrites>,
+    /// Whether the primary accepts writes. Default: `read_write`.
+    pub access: Option<PrimaryAccess>,
     /// By replica: the lowest number is promoted first, 0 never. Default: 100 each.
     pub priorities: BTreeMap<String, u64>,
     /// Monitors that promote another replica if the primary is down. Default: there are none.
@@ -179,6 +181,7 @@ impl PrimaryConfig {
             sync_delay: self.sync_delay.unwrap_or(usual.sync_delay),
             reads_from: self.reads_from.unwrap_or(usual.reads_from),
             writes_elsewhere: self.writes_elsewhere.unwrap_or(usual.writes_elsewhere),
+            access: self.access.unwrap_or(usual.access),
             priorities: self.priorities(resolver, usual.priorities, &at.key("priorities")),
             failover: match (&self.failover, self.election) {
                 (Some(MonitorsOrOff::On(watch)), _) => {

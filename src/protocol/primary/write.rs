@@ -9,7 +9,8 @@ use std::{mem, sync::Arc};
 
 use crate::{
     action::{
-        CausalContext, DisconnectedReads, KeyOperation, NonPrimaryWrites, ReadPreference, WritePrecondition,
+        CausalContext, DisconnectedReads, KeyOperation, NonPrimaryWrites, PrimaryAccess, ReadPreference,
+        WritePrecondition,
     },
     base::{KeyId, OperationId, SimDuration, WriteId},
     data::{KeyState, Timestamp, Value, Version},
@@ -70,6 +71,9 @@ impl ReplicaSetMember {
 
     /// Executes a request as the primary.
     pub(super) fn execute(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
+        if !request.is_read() && ctx.policy.access == PrimaryAccess::ReadOnly {
+            return reply(request, OperationOutcome::ReadOnly { primary: ctx.me }, ctx);
+        }
         if !request.is_read()
             && let Some(handover) = &mut self.handover
         {

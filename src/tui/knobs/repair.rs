@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 
 use crate::{
     action::{
-        AntiEntropy, AntiEntropyMode, Command, DigestKind, HintHolder, HintRules, PrimaryPolicy,
-        ReadPreference, SettingChange, WritePropagation,
+        AntiEntropy, AntiEntropyMode, Command, DigestKind, HintHolder, HintRules, PrimaryAccess,
+        PrimaryPolicy, ReadPreference, SettingChange, WritePropagation,
     },
     base::SimDuration,
     lab::Snapshot,
@@ -147,4 +147,9 @@ pub(super) fn max_lag(snapshot: &Snapshot) -> KnobResult {
 pub(super) fn reads_from(snapshot: &Snapshot) -> KnobResult {
     single_primary(snapshot)?;
     rule_state::<ReadPreference>(snapshot)
+}
+
+pub(super) fn access(snapshot: &Snapshot) -> KnobResult {
+    single_primary(snapshot)?;
+    rule_state::<PrimaryAccess>(snapshot)
 }
