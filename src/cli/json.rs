@@ -352,6 +352,9 @@ fn replication_event<'a>(event: ReplicationEvent, name: impl Fn(&NodeId) -> &'a 
             json!({"fact": "authorised", "term": term, "votes": votes})
         }
         ReplicationEvent::NoCandidate { term } => json!({"fact": "no_candidate", "term": term}),
+        ReplicationEvent::StartedFullResync { replica, duration } => {
+            json!({"fact": "full_resync_started", "replica": name(&replica), "duration_ns": duration.0})
+        }
         ReplicationEvent::StartedElection { term } => json!({"fact": "stood", "term": term}),
         ReplicationEvent::Saved { offset } => json!({"fact": "saved", "offset": offset}),
     }

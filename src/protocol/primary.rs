@@ -6,6 +6,7 @@
 //! replica          the state of one member, and its changes of role
 //! write            clients' requests: executed, forwarded or refused; WAIT and write concerns
 //! stream           the connection between a replica and its primary
+//! full_resync      copying all data for a replica
 //! log, psync       the log, and where a replica can continue in it
 //! data             discarding writes, taking over a data set, snapshots
 //! monitor          Sentinel: opinions, votes, failover
@@ -22,6 +23,7 @@
 
 mod data;
 mod election;
+mod full_resync;
 pub(super) mod handlers;
 mod link;
 mod log;

@@ -12,7 +12,7 @@ use crate::{
             DiscardReason, PromotionCause,
             ReplicationEvent::{
                 self, AgreedDown, Authorised, BecamePrimary, BecameReplica, NoCandidate, RegionResynced,
-                Resynced, Saved, StartedElection, Suspected, Trusted,
+                Resynced, Saved, StartedElection, StartedFullResync, Suspected, Trusted,
             },
             Resync::{Full, Partial},
         },
@@ -307,6 +307,9 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
         }
         Authorised { term, votes } => format!("monitor at {node} may fail over: {votes} votes, term {term}"),
         NoCandidate { term } => format!("monitor at {node} finds no replica to promote in term {term}"),
+        StartedFullResync { replica, duration } => {
+            format!("{node} begins to copy all its data for {}; that takes {duration}", name(replica))
+        }
         StartedElection { term } => format!("{node} stands for election in term {term}"),
         Saved { offset } => format!("{node} saved a snapshot, offset {offset}"),
     }

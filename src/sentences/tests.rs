@@ -227,6 +227,7 @@ fn replication_events() -> Vec<EventKind> {
         R::NoCandidate { term },
         R::StartedElection { term },
         R::Saved { offset },
+        R::StartedFullResync { replica: AMS, duration: SECOND },
     ]);
     news.into_iter().map(|news| EventKind::Replication { node: LON, news }).collect()
 }

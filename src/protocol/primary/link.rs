@@ -17,6 +17,14 @@ pub(super) struct Follower {
     pub(super) last_heard: LocalTime,
 }
 
+/// The primary's end while it copies all data for a replica.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct RunningResync {
+    pub(super) node: NodeId,
+    pub(super) session: ConnectionId,
+    pub(super) since: LocalTime,
+}
+
 /// The replica's end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum UpstreamConnection {
@@ -50,8 +58,10 @@ pub enum MemberTimer {
     /// This write has waited long enough for replicas.
     WaitTimeout(OperationId),
     Snapshot,
-    /// Send all data to the replicas that asked for it.
+    /// Begin to copy all data for the replicas that asked for it.
     FullResync,
+    /// Send the copies that are complete.
+    FullResyncDone,
     /// Ask more replicas for this read.
     RetryRead(OperationId),
 }

@@ -40,6 +40,8 @@ pub struct PrimaryPolicy {
     /// How long a primary waits for more replicas before it sends its full data to those that need it (Redis:
     /// `repl-diskless-sync-delay`).
     pub sync_delay: SimDuration,
+    /// How long the copy of the full data takes for each replica, after `sync_delay`.
+    pub sync_duration: SimDuration,
     pub writes_elsewhere: NonPrimaryWrites,
     /// Whether the primary accepts writes (MySQL: `read_only`).
     pub access: PrimaryAccess,
@@ -167,6 +169,7 @@ impl PrimaryPolicy {
             reads_from: ReadPreference::Any,
             cut_off: DisconnectedReads::Answer,
             sync_delay: SimDuration::ZERO,
+            sync_duration: SimDuration::ZERO,
             writes_elsewhere: NonPrimaryWrites::Redirect,
             access: PrimaryAccess::ReadWrite,
             priorities: vec![Self::DEFAULT_PRIORITY; count],

@@ -51,6 +51,9 @@ pub struct PrimaryConfig {
     /// How long the primary waits for more replicas before it sends its full data to those that need it.
     /// Default: 0s.
     pub sync_delay: Option<SimDuration>,
+    /// How long a full resync takes once it has begun. The replica keeps its old data until the end.
+    /// Default: 0s.
+    pub sync_duration: Option<SimDuration>,
     /// What a replica does with a request that only the primary may serve. Default: `redirect`.
     pub writes_elsewhere: Option<NonPrimaryWrites>,
     /// Whether the primary accepts writes. Default: `read_write`.
@@ -178,7 +181,12 @@ impl PrimaryConfig {
                 &at.key("min_replicas"),
             ),
             cut_off: self.cut_off.unwrap_or(usual.cut_off),
-            sync_delay: self.sync_delay.unwrap_or(usual.sync_delay),
+            sync_delay: self
+                .sync_delay
+                .map_or(usual.sync_delay, |it| resolver.span(it, &at.key("sync_delay"))),
+            sync_duration: self
+                .sync_duration
+                .map_or(usual.sync_duration, |it| resolver.span(it, &at.key("sync_duration"))),
             reads_from: self.reads_from.unwrap_or(usual.reads_from),
             writes_elsewhere: self.writes_elsewhere.unwrap_or(usual.writes_elsewhere),
             access: self.access.unwrap_or(usual.access),

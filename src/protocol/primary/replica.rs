@@ -13,7 +13,7 @@ use super::{
     ConnectionId, ElectionKind, EpochHistory, FollowerState, LeaderEpoch, MemberReport, MemberRole,
     MemberState, MemberTimer, PromotionCause, ReplicaSetMessage as Message, ReplicationEvent, ReplicationId,
     ReplicationIdPair,
-    link::{Follower, UpstreamConnection},
+    link::{Follower, RunningResync, UpstreamConnection},
     log::ReplicationLog,
     member_context::MemberContext,
     monitor::Monitor,
@@ -51,6 +51,7 @@ pub struct ReplicaSetMember {
     pub(super) upstream: UpstreamConnection,
     /// Replicas that need all data, with their connections.
     pub(super) awaiting_full_resync: Vec<(NodeId, ConnectionId)>,
+    pub(super) running_resyncs: Vec<RunningResync>,
     pub(super) handover: Option<Box<Handover>>,
     /// By index in the group: when its last message came.
     pub(super) last_heard: Vec<LocalTime>,
@@ -129,6 +130,7 @@ impl ReplicaSetMember {
                 UpstreamConnection::Up { session: 1 }
             },
             awaiting_full_resync: Vec::new(),
+            running_resyncs: Vec::new(),
             handover: None,
             last_heard: vec![LocalTime(0); members.len()],
             group: members,
@@ -208,7 +210,8 @@ impl ReplicaSetMember {
             MemberTimer::WaitTimeout(op) => self.on_wait_timeout(op, ctx),
             MemberTimer::Snapshot => self.save_snapshot(ctx),
             MemberTimer::RetryRead(op) => self.retry_read(op, ctx),
-            MemberTimer::FullResync => self.send_full_resync(ctx),
+            MemberTimer::FullResync => self.start_full_resyncs(ctx),
+            MemberTimer::FullResyncDone => self.finish_full_resyncs(ctx),
         }
     }
 
@@ -304,6 +307,7 @@ impl ReplicaSetMember {
     fn disconnect(&mut self) {
         self.followers.clear();
         self.awaiting_full_resync.clear();
+        self.running_resyncs.clear();
         self.upstream = UpstreamConnection::Down;
     }
 

@@ -1,6 +1,6 @@
 //! Events in a replica set, as facts report them, and the state of its members.
 
-use crate::base::{LocalTime, NodeId, WriteId};
+use crate::base::{LocalTime, NodeId, SimDuration, WriteId};
 
 use super::{EpochHistory, ReplicationId};
 
@@ -11,6 +11,8 @@ pub enum ReplicationEvent {
     BecamePrimary { term: u64, replid: ReplicationId, offset: u64, how: PromotionCause },
     /// The member follows `of`; `None`: it knows no primary.
     BecameReplica { of: Option<NodeId>, term: u64 },
+    /// The primary begins to copy all its data for `replica`. Reported only if that takes time.
+    StartedFullResync { replica: NodeId, duration: SimDuration },
     /// The member is connected to its primary again, and holds data set `replid` up to `offset`.
     Resynced { from: NodeId, how: Resync, replid: ReplicationId, offset: u64 },
     /// The member's region takes the writes of another region again. It has the log of `from` up to `offset`.

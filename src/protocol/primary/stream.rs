@@ -4,7 +4,7 @@
 //! or a crashed process can swallow messages and leave a hole. The replica notices it at the next write or
 //! ping, as its offset is beyond the replica's own, and resynchronises. So the log never has a gap.
 
-use std::{mem, sync::Arc};
+use std::sync::Arc;
 
 use crate::{
     action::{FailoverMode, ProtocolPolicy as _, majority},
@@ -98,7 +98,7 @@ impl ReplicaSetMember {
         ctx.send(primary, Message::Psync { session, data: self.data_set(), offset: self.log.end() });
     }
 
-    fn data_set(&self) -> DataSetInfo {
+    pub(super) fn data_set(&self) -> DataSetInfo {
         DataSetInfo { identity: self.identity, lineage: self.lineage.clone(), term: self.term }
     }
 
@@ -122,6 +122,7 @@ impl ReplicaSetMember {
         if let Some(primary) = redirect {
             return ctx.send(from, Message::NotPrimary { session, term: self.term, primary });
         }
+        self.running_resyncs.retain(|resync| resync.node != from || resync.session == session);
         // The backlog contains the bytes after the first offset, up to the second.
         let end = self.log.end();
         let backlog = (self.log.start().max(end.saturating_sub(ctx.policy.backlog)), end);
@@ -140,29 +141,19 @@ impl ReplicaSetMember {
             ctx.send(from, Message::Continue { session, data, from: from_offset, writes });
             return self.add_follower(from, session, from_offset, ctx);
         }
-        let is_first = self.awaiting_full_resync.is_empty();
-        self.awaiting_full_resync.retain(|(node, _)| *node != from);
-        self.awaiting_full_resync.push((from, session));
-        if ctx.policy.sync_delay == SimDuration::ZERO {
-            self.send_full_resync(ctx);
-        } else if is_first {
-            ctx.set_timer(MemberTimer::FullResync, ctx.policy.sync_delay);
-        }
+        self.request_full_resync(from, session, ctx);
     }
 
-    fn add_follower(&mut self, node: NodeId, session: ConnectionId, acked: u64, ctx: &MemberContext) {
+    pub(super) fn add_follower(
+        &mut self,
+        node: NodeId,
+        session: ConnectionId,
+        acked: u64,
+        ctx: &MemberContext,
+    ) {
         self.followers.retain(|known| known.node != node);
         self.followers.push(Follower { node, session, acked, last_heard: ctx.now() });
         self.followers.sort_by_key(|follower| follower.node);
-    }
-
-    /// Sends all data to the replicas for which the backlog is not enough.
-    pub(super) fn send_full_resync(&mut self, ctx: &mut MemberContext) {
-        for (node, session) in mem::take(&mut self.awaiting_full_resync) {
-            let (data, offset, contents) = (self.data_set(), self.log.end(), ctx.store.versions());
-            ctx.send(node, Message::Full { session, data, offset, contents });
-            self.add_follower(node, session, 0, ctx);
-        }
     }
 
     /// True if the message belongs to the connection to the primary; otherwise answers it by a reset.

@@ -20,7 +20,7 @@ use crate::{
     base::{NodeId, Probability, SimDuration, SimTime},
     protocol::{
         ProtocolMessage,
-        primary::{ConnectionState, MemberRole, ReplicaSetMessage, ReplicationEvent},
+        primary::{ConnectionState, MemberRole, ReplicaSetMember, ReplicaSetMessage, ReplicationEvent},
     },
     sim::{EventKind, Fact, Simulation},
 };
@@ -148,6 +148,7 @@ impl Simulation {
             | ReplicationEvent::Authorised { .. }
             | ReplicationEvent::NoCandidate { .. } => true,
             ReplicationEvent::Resynced { .. }
+            | ReplicationEvent::StartedFullResync { .. }
             | ReplicationEvent::RegionResynced { .. }
             | ReplicationEvent::Suspected { .. }
             | ReplicationEvent::Trusted { .. }
@@ -203,11 +204,14 @@ impl Simulation {
 
     /// True if data, roles or opinions in a replica set will change without a command.
     pub fn will_emit_events(&self) -> bool {
+        let is_event = |_: &Self, fact: &Fact| {
+            fact.kind.changes_data() || matches!(fact.kind, EventKind::Replication { .. })
+        };
+        // A copy may end after the horizon.
+        let copies = |node| self.member(node).is_some_and(ReplicaSetMember::has_running_resync);
         self.settings().primary().is_some()
             && !self.is_healthy()
-            && self.clone().runs_until(self.horizon(), |_, fact| {
-                fact.kind.changes_data() || matches!(fact.kind, EventKind::Replication { .. })
-            })
+            && (self.members_up().any(copies) || self.clone().runs_until(self.horizon(), is_event))
     }
 
     /// True if all members are up, follow one primary and have its data, over links that lose nothing.
