@@ -9,6 +9,9 @@
 //! down cleanly lets another member stand at once. MongoDB's waits for one to catch up first; here the order
 //! follows the last write.
 //!
+//! With `pre_vote: false` a member stands at once. Its new term deposes the primary as soon as any member passes
+//! it on, also if the candidate cannot win (Ongaro 2014, §9.6).
+//!
 //! Simplified: the primary's pings are the only heartbeats, and of the priorities only 0 counts.
 
 use std::cmp::Reverse;
@@ -70,8 +73,10 @@ impl ReplicaSetMember {
         } else if silent < timeout {
             SimDuration(timeout.0 - silent.0)
         } else {
-            if ctx.policy.priority(ctx.me) > 0 {
-                self.start_pre_vote(ctx);
+            match ctx.policy.priority(ctx.me) {
+                0 => {}
+                _ if ctx.policy.pre_vote => self.start_pre_vote(ctx),
+                _ => self.start_election(ctx),
             }
             self.election_timeout(ctx).unwrap_or(timeout)
         };

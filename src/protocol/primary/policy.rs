@@ -49,6 +49,8 @@ pub struct PrimaryPolicy {
     /// of members only the 0 counts.
     pub priorities: Vec<u16>,
     pub failover: FailoverMode,
+    /// True if a member asks the others before it stands for election (MongoDB: the dry run; etcd: `--pre-vote`).
+    pub pre_vote: bool,
     pub durability: Durability,
     /// How the sets form one table, each in its own region; `None`: they are independent.
     pub regions: Option<RegionPolicy>,
@@ -174,6 +176,7 @@ impl PrimaryPolicy {
             access: PrimaryAccess::ReadWrite,
             priorities: vec![Self::DEFAULT_PRIORITY; count],
             failover: FailoverMode::Manual,
+            pre_vote: true,
             durability: Durability::Journal,
             regions: None,
         }

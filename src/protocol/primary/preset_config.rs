@@ -200,6 +200,7 @@ impl PrimaryConfig {
                 }
                 (Some(MonitorsOrOff::Off(_)) | None, None) => action::FailoverMode::Manual,
             },
+            pre_vote: self.election.is_none_or(ElectionConfig::has_pre_vote),
             regions: None,
             durability: resolver.durability(self.durability, &at.key("durability")),
         }

@@ -191,6 +191,12 @@ either!(
     "The word members (the members elect their primary by majority themselves), or a map with a timeout."
 );
 
+impl ElectionConfig {
+    pub fn has_pre_vote(self) -> bool {
+        !matches!(self, Self::Members(ElectionTimeout { pre_vote: Some(false), .. }))
+    }
+}
+
 /// The word `members`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -207,6 +213,9 @@ pub struct ElectionTimeout {
     /// After this long without a primary a member stands for election, and a primary without a majority steps down: 1ms or
     /// more. Default: 10s.
     pub timeout: Option<SimDuration>,
+    /// Whether a member first asks the others if they would elect it. Without that, each attempt begins a new term, and so
+    /// a member that cannot win still deposes the primary. Default: true.
+    pub pre_vote: Option<bool>,
 }
 
 /// What outlives a crash.

@@ -92,7 +92,8 @@ impl ProtocolConfig for MultiRegionConfig {
             None => FailoverMode::Members { timeout: PrimaryPolicy::ELECTION_TIMEOUT },
             Some(election) => resolver.election(election, &at.key("election")),
         };
-        let policy = PrimaryPolicy { groups, ack_every, failover, regions: Some(regions), ..usual };
+        let pre_vote = self.election.is_none_or(ElectionConfig::has_pre_vote);
+        let policy = PrimaryPolicy { groups, ack_every, failover, pre_vote, regions: Some(regions), ..usual };
         resolver.settings = ClusterSettings {
             write_level: ConsistencyLevel::Quorum,
             read_level: ConsistencyLevel::Fresh(read),
