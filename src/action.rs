@@ -21,8 +21,8 @@ pub use crate::protocol::{
     },
     primary::policy::{
         DisconnectedReads, FailoverMode, MonitorRules, NonPrimaryWrites, PrimaryAccess, PrimaryPolicy,
-        ReadConsistency, ReadPreference, RegionPolicy, RegionReplication, ReplicaSet, ReplicaWait,
-        SingleWriteRegion, StalenessBound, majority,
+        ReadConcern, ReadConsistency, ReadPreference, RegionPolicy, RegionReplication, ReplicaSet,
+        ReplicaWait, SingleWriteRegion, StalenessBound, majority,
     },
 };
 pub use client::{ClientChange, ClientPolicy, GuaranteeFallback, RoutingPolicy, SessionMechanism};

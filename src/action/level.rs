@@ -34,6 +34,8 @@ pub enum ConsistencyLevel {
     LocalQuorum,
     /// In every zone, more than half of the replicas there that hold the key; n must be given for each zone.
     EachQuorum,
+    /// As `quorum`. A read under a primary asks one replica, and returns only what a majority is known to have.
+    Majority,
     /// A plain W or R, which has no name.
     #[serde(skip)]
     Exactly(u16),
@@ -88,7 +90,7 @@ impl ConsistencyLevel {
             Self::Any | Self::One | Self::LocalOne | Self::Fresh(_) => 1,
             Self::Two => 2,
             Self::Three => 3,
-            Self::Quorum | Self::LocalQuorum | Self::EachQuorum => quorum(copies),
+            Self::Quorum | Self::Majority | Self::LocalQuorum | Self::EachQuorum => quorum(copies),
             Self::All => copies,
             Self::Exactly(count) => count,
         }
@@ -111,8 +113,9 @@ impl ConsistencyLevel {
     /// From a name as presets and prompts write it.
     pub fn parse(text: &str) -> Option<Self> {
         let name = text.trim().to_ascii_lowercase().replace('-', "_");
-        let named = Self::NAMED.into_iter().find(|level| level.to_string().eq_ignore_ascii_case(&name));
+        let mut named = Self::NAMED.into_iter().chain([Self::Majority]);
         named
+            .find(|level| level.to_string().eq_ignore_ascii_case(&name))
             .or_else(|| ReadConsistency::parse(&name).map(Self::Fresh))
             .or_else(|| name.parse().ok().filter(|count| *count > 0).map(Self::Exactly))
     }
@@ -166,7 +169,10 @@ mod tests {
 
     #[test]
     fn every_level_is_read_back_as_it_is_shown() {
-        for level in ConsistencyLevel::NAMED.into_iter().chain([ConsistencyLevel::Exactly(4)]) {
+        for level in ConsistencyLevel::NAMED
+            .into_iter()
+            .chain([ConsistencyLevel::Majority, ConsistencyLevel::Exactly(4)])
+        {
             assert_eq!(ConsistencyLevel::parse(&level.to_string()), Some(level));
             assert_eq!(ConsistencyLevel::parse(&level.to_string().to_lowercase()), Some(level));
         }

@@ -58,6 +58,8 @@ pub enum OperationOutcome {
     Disconnected,
     /// The replica has lost its primary and refuses to answer from old data (MASTERDOWN).
     PrimaryUnreachable,
+    /// A read with read concern `majority` found a member that has no data as of a known commit point.
+    NoCommitPoint { member: NodeId },
     /// The client left before the answer. A write may have happened.
     ClientLeft,
 }

@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use crate::{
-    action::{ClusterSettings, KeyOperation, ReadConsistency, ReplicaWait, RequiredResponses},
+    action::{
+        ClusterSettings, ConsistencyLevel, KeyOperation, ReadConsistency, ReplicaWait, RequiredResponses,
+    },
     base::{KeyId, LocalTime, NodeId, OperationId, Seed, SimDuration, WriteId},
     data::{CausalDependencies, VersionVector},
 };
@@ -46,6 +48,8 @@ pub struct ClientRequest {
     pub cause: u64,
     pub key: KeyId,
     pub action: Arc<KeyOperation>,
+    /// The level that the client asked for.
+    pub level: ConsistencyLevel,
     /// How many replicas must answer, and which of them count.
     pub block_for: RequiredResponses,
     /// WAIT: how many replicas the client waits for once a primary has the write.

@@ -5,6 +5,7 @@
 //! handlers         the trait `ReplicaProtocol`
 //! replica          the state of one member, and its changes of role
 //! write            clients' requests: executed, forwarded or refused; WAIT and write concerns
+//! commit_point     how far a majority has the log; reads with read concern `majority`
 //! stream           the connection between a replica and its primary
 //! full_resync      copying all data for a replica
 //! log, psync       the log, and where a replica can continue in it
@@ -21,6 +22,7 @@
 //! A [`ReplicaSetMember`] is one process of a replica set, with the monitor that may run beside it. Several
 //! sets share nothing, except where regions hold one table.
 
+mod commit_point;
 mod data;
 mod election;
 mod full_resync;

@@ -11,8 +11,8 @@ use crate::{
         DisplayNames,
         OperationOutcome::{
             self, ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected, Found,
-            NoReplicas, NotFresh, NotPrimary, PrimaryUnreachable, ReadOnly, Throttled, TimedOut, Unavailable,
-            Waited, Written,
+            NoCommitPoint, NoReplicas, NotFresh, NotPrimary, PrimaryUnreachable, ReadOnly, Throttled,
+            TimedOut, Unavailable, Waited, Written,
         },
     },
 };
@@ -121,6 +121,11 @@ pub fn outcome_text(
             format!("{replica} has lost its primary, and does not answer from its own copy"),
             "Ask the primary, or let replicas answer all the same (cut_off: answer).",
         ),
+        NoCommitPoint { member } => text(
+            "no majority",
+            format!("{} cannot tell which of its writes a majority has", names.node(*member)),
+            "Ask again later, or for all that it has (?level=one).",
+        ),
         ClientLeft => text("client left", format!("{replica} had no answer when the client left"), unknown),
     }
 }
@@ -160,6 +165,7 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
         CoordinatorCrashed => "coordinator_crashed",
         Disconnected => "disconnected",
         PrimaryUnreachable => "cut_off",
+        NoCommitPoint { .. } => "no_commit_point",
         ClientLeft => "client_left",
     }
 }

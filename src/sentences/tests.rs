@@ -98,6 +98,7 @@ fn outcomes() -> Vec<OperationOutcome> {
         O::CoordinatorCrashed,
         O::Disconnected,
         O::PrimaryUnreachable,
+        O::NoCommitPoint { member: LON },
         O::ReadOnly { primary: LON },
         O::ClientLeft,
     ]

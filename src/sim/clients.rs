@@ -152,6 +152,7 @@ impl Simulation {
             cause,
             key,
             action,
+            level,
             block_for,
             wait,
             context,

@@ -36,7 +36,7 @@ pub(super) fn level_code(level: ConsistencyLevel, copies: u16) -> Option<u16> {
         ConsistencyLevel::One | ConsistencyLevel::Exactly(1) => 1,
         ConsistencyLevel::Two | ConsistencyLevel::Exactly(2) => 2,
         ConsistencyLevel::Three | ConsistencyLevel::Exactly(3) => 3,
-        ConsistencyLevel::Quorum => 4,
+        ConsistencyLevel::Quorum | ConsistencyLevel::Majority => 4,
         ConsistencyLevel::All => 5,
         ConsistencyLevel::LocalQuorum => 6,
         ConsistencyLevel::EachQuorum => 7,

@@ -48,8 +48,12 @@ pub trait ProtocolPolicy {
         level.reject_freshness()
     }
 
-    /// The error and help for a preset that has a level for `operation` (`None`: for both); `None` if levels are allowed.
-    fn level_error(&self, _operation: Option<OperationKind>) -> Option<(&'static str, &'static str)> {
+    /// The error and help for a preset that has `level` for `operation` (`None`: for both); `None` if that is allowed.
+    fn level_error(
+        &self,
+        _level: ConsistencyLevel,
+        _operation: Option<OperationKind>,
+    ) -> Option<(&'static str, &'static str)> {
         None
     }
 

@@ -147,6 +147,7 @@ impl Ledger {
             }
             OperationOutcome::CoordinatorCrashed => "it went down on the way".to_owned(),
             OperationOutcome::Disconnected => "it takes the writes no more".to_owned(),
+            OperationOutcome::NoCommitPoint { .. } => "the commit point is unknown".to_owned(),
             OperationOutcome::PrimaryUnreachable => "it has lost its primary".to_owned(),
         };
         if !self.watch.unserved.insert(asked.client) {

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    action::{OperationKind, ProtocolPolicy, SettingGroup},
+    action::{ConsistencyLevel, OperationKind, ProtocolPolicy, SettingGroup},
     base::SimDuration,
 };
 
@@ -44,7 +44,11 @@ impl ProtocolPolicy for ChainPolicy {
         false
     }
 
-    fn level_error(&self, _operation: Option<OperationKind>) -> Option<(&'static str, &'static str)> {
+    fn level_error(
+        &self,
+        _level: ConsistencyLevel,
+        _operation: Option<OperationKind>,
+    ) -> Option<(&'static str, &'static str)> {
         let help = "remove it: every write passes all replicas, and the tail answers every read";
         Some(("in a chain there are no levels", help))
     }

@@ -28,6 +28,7 @@ impl ReplicaSetMember {
 
     /// Discards every write after `offset` that the log still has.
     pub(super) fn discard_after(&mut self, offset: u64, why: DiscardReason, ctx: &mut MemberContext) {
+        self.limit_commit_point(offset);
         let mut undone = Vec::new();
         while self.log.end() > offset
             && let Some(entry) = self.log.pop()
@@ -74,6 +75,7 @@ impl ReplicaSetMember {
         self.discard_after(common, DiscardReason::Resynced, ctx);
         replace_all(contents, DiscardReason::Resynced, ctx);
         self.log.reset_to(offset);
+        self.commit_point = None;
         self.identity = ReplicationIdPair::new(data.identity.replid);
         self.lineage = data.lineage.clone();
         if self.disk.is_some() {

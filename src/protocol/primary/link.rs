@@ -13,6 +13,8 @@ pub(super) struct Follower {
     pub(super) session: ConnectionId,
     /// The offset that the replica has acknowledged.
     pub(super) acked: u64,
+    /// False while `acked` is only the offset at which the connection began.
+    pub(super) has_acked: bool,
     /// When its last acknowledgement came.
     pub(super) last_heard: LocalTime,
 }

@@ -78,11 +78,16 @@ impl ReplicationLog {
 
     /// The writes after `offset`, oldest first; `None` if the log has dropped some of them.
     pub(super) fn since(&self, offset: u64) -> Option<Arc<[Arc<Version>]>> {
+        Some(self.entries_after(offset)?.map(|entry| Arc::clone(&entry.version)).collect())
+    }
+
+    /// As [`Self::since`], with the versions that the writes replaced.
+    pub(super) fn entries_after(&self, offset: u64) -> Option<impl Iterator<Item = &LogEntry>> {
         if offset < self.start || offset > self.end {
             return None;
         }
         let skip = usize::try_from((offset - self.start) / ENTRY_BYTES).ok()?;
-        Some(self.entries().skip(skip).map(|entry| Arc::clone(&entry.version)).collect())
+        Some(self.entries().skip(skip))
     }
 
     /// The id of the write that ends at `offset`; `Some(None)` at the very beginning. `None` if the log does

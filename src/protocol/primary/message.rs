@@ -45,7 +45,7 @@ pub enum ReplicaSetMessage {
     /// The primary asks for an `Ack` at once.
     GetAck { session: ConnectionId },
     /// The primary is alive, at this offset. Without a session: to a member that does not follow it.
-    Ping { session: Option<ConnectionId>, term: u64, offset: u64, round: u64 },
+    Ping { session: Option<ConnectionId>, term: u64, offset: u64, commit_point: Option<u64>, round: u64 },
     /// The sender does not know this connection.
     Reset { session: ConnectionId },
     /// The sender is not the primary. `primary` is the one that it knows.

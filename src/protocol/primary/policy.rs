@@ -75,6 +75,17 @@ pub enum ReadPreference {
     Any,
 }
 
+/// Which writes a read may return.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum ReadConcern {
+    /// All that the replica has. A failover may roll them back.
+    Local,
+    /// Only those that a majority has, as far as the replica knows.
+    Majority,
+}
+
 /// What a replica does with reads while it is not connected to its primary.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -269,9 +280,16 @@ impl ProtocolPolicy for PrimaryPolicy {
         }
     }
 
-    fn level_error(&self, operation: Option<OperationKind>) -> Option<(&'static str, &'static str)> {
-        let problem = ("under a primary a read asks one replica", "remove it: `reads_from` says who answers");
-        (operation == Some(OperationKind::Read)).then_some(problem)
+    fn level_error(
+        &self,
+        level: ConsistencyLevel,
+        operation: Option<OperationKind>,
+    ) -> Option<(&'static str, &'static str)> {
+        let is_read_concern = matches!(level, ConsistencyLevel::One | ConsistencyLevel::Majority);
+        let help =
+            "write `majority` to read only what a majority has, or `one`; `reads_from` says who answers";
+        let problem = ("under a primary a read asks one replica", help);
+        (operation == Some(OperationKind::Read) && !is_read_concern).then_some(problem)
     }
 
     fn has_single_responder(&self) -> bool {

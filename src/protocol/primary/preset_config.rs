@@ -7,7 +7,7 @@ use serde::Deserialize;
 use crate::{
     action::{
         self, ClusterSettings, ConsistencyLevel, DisconnectedReads, MonitorRules, NonPrimaryWrites,
-        PrimaryAccess, PrimaryPolicy, Protocol, ReadPreference, ReplicaSet,
+        PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern, ReadPreference, ReplicaSet,
     },
     base::{NodeId, SimDuration},
     scenario::{
@@ -46,6 +46,8 @@ pub struct PrimaryConfig {
     pub max_lag: Option<SimDuration>,
     /// Which replicas answer reads. Default: `any`.
     pub reads_from: Option<ReadPreference>,
+    /// Which writes a read may return, unless it or its client has a `level`. Default: `local`.
+    pub read_concern: Option<ReadConcern>,
     /// What a replica does with reads while it is not connected to its primary. Default: `answer`.
     pub cut_off: Option<DisconnectedReads>,
     /// How long the primary waits for more replicas before it sends its full data to those that need it.
@@ -137,6 +139,10 @@ impl ProtocolConfig for PrimaryConfig {
         let protocol = Protocol::Primary(Box::new(self.policy(resolver, at)));
         resolver.settings = ClusterSettings {
             write_level: write,
+            read_level: match self.read_concern {
+                None | Some(ReadConcern::Local) => ConsistencyLevel::One,
+                Some(ReadConcern::Majority) => ConsistencyLevel::Majority,
+            },
             timeout: resolver.timeout(self.timeout, at),
             protocol,
             ..ClusterSettings::plain(copies)

@@ -28,6 +28,9 @@ pub struct ReplicaSetMember {
     pub(super) role: MemberRole,
     pub(super) term: u64,
     pub(super) log: ReplicationLog,
+    /// The offset up to which a majority has the log, as far as this member knows; never beyond the log's end.
+    /// `None` after its data set was replaced.
+    pub(super) commit_point: Option<u64>,
     pub(super) lineage: EpochHistory,
     pub(super) identity: ReplicationIdPair,
     /// The last snapshot; `None` with a journal.
@@ -102,13 +105,15 @@ impl ReplicaSetMember {
         let group = policy.group_of(me).unwrap_or(&policy.groups[0]);
         let (primary, members) = (group.initial_primary, Arc::<[NodeId]>::from(group.members.as_slice()));
         let is_primary = primary == me;
-        let follower = |node| Follower { node, session: 1, acked: 0, last_heard: LocalTime(0) };
+        let follower =
+            |node| Follower { node, session: 1, acked: 0, has_acked: true, last_heard: LocalTime(0) };
         let replicas = members.iter().copied().filter(|node| is_primary && *node != primary);
         let is_monitored = policy.monitors().is_some_and(|monitors| monitors.nodes.contains(&me));
         Self {
             role: if is_primary { MemberRole::Primary } else { MemberRole::Replica { of: Some(primary) } },
             term: 1,
             log: ReplicationLog::default(),
+            commit_point: Some(0),
             lineage: EpochHistory::new(LeaderEpoch { actor: primary, term: 1, start: 0 }),
             identity: ReplicationIdPair::new(ReplicationId::of(seed, primary)),
             disk: None,
@@ -176,6 +181,7 @@ impl ReplicaSetMember {
     pub(super) fn wipe(&mut self, ctx: &mut MemberContext) {
         let (actor, replid) = self.next_leadership(ctx);
         self.log.reset_to(0);
+        self.commit_point = None;
         self.lineage = EpochHistory::new(LeaderEpoch { actor, term: 0, start: 0 });
         self.identity = ReplicationIdPair::new(replid);
         self.disk = None;
@@ -232,8 +238,8 @@ impl ReplicaSetMember {
             }
             Message::Ack { session, offset, .. } => self.on_ack(from, *session, *offset, ctx),
             Message::GetAck { session } => self.on_get_ack(from, *session, ctx),
-            Message::Ping { session, term, offset, .. } => {
-                self.on_ping(from, *session, (*term, *offset), ctx);
+            Message::Ping { session, term, offset, commit_point, .. } => {
+                self.on_ping(from, *session, (*term, *offset, *commit_point), ctx);
             }
             Message::Reset { session } => self.on_reset(from, *session, ctx),
             Message::NotPrimary { term, primary, .. } => self.on_not_primary(from, *term, *primary, ctx),

@@ -72,7 +72,7 @@ impl ReplicaSetMember {
             let session = follower.map(|follower| follower.session);
             if (session.is_some() || pings_all) && ctx.is_believed_up(to) {
                 let (term, offset, round) = (self.term, self.log.end(), self.cron_count);
-                ctx.send(to, Message::Ping { session, term, offset, round });
+                ctx.send(to, Message::Ping { session, term, offset, commit_point: self.commit_point, round });
             }
         }
     }
@@ -152,7 +152,7 @@ impl ReplicaSetMember {
         ctx: &MemberContext,
     ) {
         self.followers.retain(|known| known.node != node);
-        self.followers.push(Follower { node, session, acked, last_heard: ctx.now() });
+        self.followers.push(Follower { node, session, acked, has_acked: false, last_heard: ctx.now() });
         self.followers.sort_by_key(|follower| follower.node);
     }
 
@@ -283,6 +283,10 @@ impl ReplicaSetMember {
         };
         follower.acked = follower.acked.max(offset);
         follower.last_heard = ctx.now();
+        follower.has_acked = true;
+        if Some(offset) > self.commit_point {
+            self.advance_commit_point();
+        }
         self.answer_acknowledged(ctx);
         self.advance_commit(ctx);
         self.finish_handover(ctx);
@@ -292,7 +296,7 @@ impl ReplicaSetMember {
         &mut self,
         from: NodeId,
         session: Option<ConnectionId>,
-        (term, offset): (u64, u64),
+        (term, offset, commit_point): (u64, u64, Option<u64>),
         ctx: &mut MemberContext,
     ) {
         if term < self.term {
@@ -315,9 +319,12 @@ impl ReplicaSetMember {
         let Some(session) = session else { return };
         if !follows || !self.upstream.has_session(session) {
             ctx.send(from, Message::Reset { session });
-        } else if self.upstream == (UpstreamConnection::Up { session }) && offset > self.log.end() {
-            // The writes before this ping should have come before it: there is a hole.
-            self.connect(ctx);
+        } else if self.upstream == (UpstreamConnection::Up { session }) {
+            if offset > self.log.end() {
+                // The writes before this ping should have come before it: there is a hole.
+                return self.connect(ctx);
+            }
+            self.commit_point = self.commit_point.max(commit_point);
         }
     }
 

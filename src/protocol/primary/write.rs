@@ -43,7 +43,7 @@ impl ReplicaSetMember {
             MemberRole::Replica { .. } if answers_reads && request.is_read() => {
                 let is_connected = matches!(self.upstream, UpstreamConnection::Up { .. });
                 let answer = if is_connected || ctx.policy.cut_off == DisconnectedReads::Answer {
-                    OperationOutcome::Found(ctx.store.held(request.key).clone())
+                    self.read(request, ctx)
                 } else {
                     OperationOutcome::PrimaryUnreachable
                 };
@@ -82,7 +82,7 @@ impl ReplicaSetMember {
         let held = ctx.store.held(request.key);
         match &*request.action {
             KeyOperation::Read if ctx.uses_timestamps() => self.confirm_read(request, ctx),
-            KeyOperation::Read => reply(request, OperationOutcome::Found(held.clone()), ctx),
+            KeyOperation::Read => reply(request, self.read(request, ctx), ctx),
             KeyOperation::Write { value, context, stamp } => {
                 if check_precondition(context, held, request.last_read) {
                     self.write(request, value.clone(), *stamp, ctx);

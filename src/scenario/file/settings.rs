@@ -102,7 +102,7 @@ pub enum ConsistencyLevelConfig {
 }
 either!(
     ConsistencyLevelConfig: number_or, Count(u64), Named(action::ConsistencyLevel),
-    "How many replicas must take part: one, two, three, quorum (more than half of n), all, or a number up to n; where n is given for each zone also local_one, local_quorum, each_quorum; for writes also any."
+    "How many replicas must take part: one, two, three, quorum (more than half of n), all, or a number up to n; where n is given for each zone also local_one, local_quorum, each_quorum; for writes also any. Under a primary a read has one or majority."
 );
 
 /// An enum for a feature that is `off`, or on with its rules.

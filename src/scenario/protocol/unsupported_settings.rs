@@ -2,7 +2,8 @@
 
 use crate::{
     action::{
-        CausalContext, Command, OperationKind, PromotionMethod, Protocol, SettingChange, WritePrecondition,
+        CausalContext, Command, ConsistencyLevel, OperationKind, PromotionMethod, Protocol, SettingChange,
+        WritePrecondition,
     },
     scenario::{
         file::{PromoteStep, PromotionConfig},
@@ -13,13 +14,15 @@ use crate::{
 
 impl PresetResolver<'_> {
     /// Reports a level where the protocol alone decides which replicas answer.
-    pub(crate) fn rejects_level(&mut self, used: LevelUsage, at: PathRef) -> bool {
+    pub(crate) fn rejects_level(&mut self, level: ConsistencyLevel, used: LevelUsage, at: PathRef) -> bool {
         let operation = match used {
             LevelUsage::Read => Some(OperationKind::Read),
             LevelUsage::Write => Some(OperationKind::Write),
             LevelUsage::Both => None,
         };
-        let Some((message, help)) = self.settings.protocol.level_error(operation) else { return false };
+        let Some((message, help)) = self.settings.protocol.level_error(level, operation) else {
+            return false;
+        };
         self.add_error(at, message, help);
         true
     }

@@ -220,7 +220,7 @@ impl PresetResolver<'_> {
         if self.settings.regions().is_some() {
             return self.counting_level(used, at);
         }
-        if self.rejects_level(used, at) {
+        if self.rejects_level(level, used, at) {
             return ConsistencyLevel::One;
         }
         let copies = self.settings.copies;

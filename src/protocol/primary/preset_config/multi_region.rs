@@ -244,6 +244,9 @@ impl PresetResolver<'_> {
         at: &BorrowedPath<'_>,
     ) -> ConsistencyLevel {
         match (self.settings.regions().cloned(), used) {
+            (None, _) if self.rejects_level(ConsistencyLevel::Fresh(level), used, at) => {
+                ConsistencyLevel::One
+            }
             (None, _) => {
                 let message = format!("`{level}` is a level of regions that hold one table");
                 self.add_error(at, message, "write one, quorum or all, or replicate by `multi_region`");
