@@ -25,3 +25,5 @@ mod idle;
 mod lesson;
 #[path = "actor/purpose.rs"]
 mod purpose;
+#[path = "actor/stories.rs"]
+mod stories;

@@ -1,6 +1,8 @@
 //! A primary and its replicas under random faults: what must hold whatever happens, against a naive reading
 //! of the facts.
 
+mod majority_reads;
+
 use std::{collections::BTreeMap, sync::Arc};
 
 use laggard::{

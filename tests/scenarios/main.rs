@@ -13,6 +13,7 @@ mod primary;
 mod real_ones;
 mod regions;
 mod sessions;
+mod stories;
 mod support;
 
 #[test]

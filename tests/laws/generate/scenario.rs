@@ -54,6 +54,7 @@ pub(super) fn any_level(
         | ConsistencyLevel::EachQuorum
         | ConsistencyLevel::Exactly(_) => {}
         ConsistencyLevel::Fresh(_) => unreachable!("for regions, which have laws of their own"),
+        ConsistencyLevel::Majority => unreachable!("as `Quorum` here; under a primary see `majority_reads`"),
     }
     if settings.check_level(level, operation).is_ok() { level } else { ConsistencyLevel::One }
 }

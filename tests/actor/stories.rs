@@ -1,0 +1,48 @@
+//! Durations and answers of a script, as a class sees them on the screen.
+
+use laggard::{
+    base::SimDuration,
+    classroom::participants::AnswerState,
+    lab::{LaboratoryRequest, outcome},
+    scenario::Scenario,
+};
+
+use crate::stage::Stage;
+
+fn stage(preset: &str) -> Stage {
+    Stage::new(Scenario::from_text("preset", preset.as_bytes()).expect("a preset"))
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_duration_holds_although_the_clock_ran_before_the_first_step() {
+    let mut stage = stage(include_str!("../cases/since-a-step.yaml"));
+    stage.after(1_400).await;
+    let mut times = Vec::new();
+    for sentence in 1..=3 {
+        stage.send(LaboratoryRequest::NextSentence);
+        times.push(stage.until(|it| it.script.prompt_counts.0 == sentence).await.view.position.at);
+    }
+    assert!(times[0].0 > 0);
+    assert_eq!(times[2].since(times[0]), SimDuration::millis(4_300));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_class_is_told_the_choice_that_describes_the_write() {
+    for (fault, choices, right) in [
+        ("pause: 0", "a: OK, b: refused", "OK"),
+        ("crash: b", "a: refused, b: a timeout", "refused"),
+        ("crash: b", "a: an error, b: OK", "an error"),
+        ("isolate: b", "a: a timeout, b: refused", "a timeout"),
+    ] {
+        let mut stage = stage(&format!(
+            "{{title: T, script: [{{{fault}}}, {{predict: Q, choices: {{{choices}}}}}, \
+             {{write: {{key: x, value: 1, level: all}}, answer: a}}, {{say: Done.}}]}}"
+        ));
+        stage.send(LaboratoryRequest::NextSentence);
+        let asked = stage.until(|it| it.script.next == 2).await;
+        assert_eq!((outcome(&asked, 2), asked.hidden_replica()), (None, None));
+        stage.send(LaboratoryRequest::NextSentence);
+        let done = stage.until(|it| it.script.next == 4).await;
+        assert_eq!(outcome(&done, 2), Some(AnswerState::Known(right.into())));
+    }
+}

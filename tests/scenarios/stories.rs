@@ -1,0 +1,253 @@
+//! Steps and settings that stories of real outages need. Each preset runs under 20 seeds, and also as a saved session.
+
+use std::{collections::BTreeSet, sync::Arc};
+
+use laggard::{
+    action::{Command, MessageFault},
+    base::{Seed, SimDuration},
+    lab::{self, RunReport},
+    protocol::{MessageKind, primary::ReplicationEvent},
+    scenario::Scenario,
+    sim::{CommandError, EventKind, OperationOutcome, Simulation},
+};
+
+use crate::support::scenario;
+
+const MAJORITY_READ: &str = include_str!("../cases/majority-read.yaml");
+const DELAYED_REQUEST: &str = include_str!("../cases/delay-a-request.yaml");
+const HALF_A_SWITCH: &str = include_str!("../cases/half-a-switch.yaml");
+const SINCE: &str = include_str!("../cases/since-a-step.yaml");
+const READ_ONLY: &str = include_str!("../cases/read-only-primary.yaml");
+const CONDITIONAL_DELETE: &str = include_str!("../cases/conditional-delete.yaml");
+const SLOW_RESYNC: &str = include_str!("../cases/slow-full-resync.yaml");
+
+fn runs(preset: &str) -> impl Iterator<Item = RunReport> + use<> {
+    let scenario = Arc::new(scenario(preset));
+    (0..20).map(move |seed| lab::run(&scenario, Seed(seed), |_, _| {}))
+}
+
+/// Every claim, answer and expectation must hold.
+fn passing_runs(preset: &str) -> Vec<RunReport> {
+    let check = |report: &RunReport| {
+        assert_eq!(report.exit_code(), 0, "{:?}\n{preset}\n{:#?}", report.timeline.seed(), report.findings);
+    };
+    runs(preset).inspect(check).collect()
+}
+
+fn count_events(report: &RunReport, is_meant: impl Fn(&ReplicationEvent) -> bool) -> usize {
+    let facts = report.timeline.journal().facts();
+    facts.filter(|fact| matches!(&fact.kind, EventKind::Replication { news, .. } if is_meant(news))).count()
+}
+
+fn outcomes(report: &RunReport) -> Vec<Option<OperationOutcome>> {
+    report.timeline.history().operations.iter().map(|operation| operation.answer.clone()).collect()
+}
+
+fn errors(preset: &str) -> Option<String> {
+    Scenario::from_text("preset", preset.as_bytes()).err().map(|errors| errors.to_string())
+}
+
+#[test]
+fn each_case_passes_and_its_saved_session_has_the_same_outcomes() {
+    let cases =
+        [MAJORITY_READ, DELAYED_REQUEST, HALF_A_SWITCH, SINCE, READ_ONLY, CONDITIONAL_DELETE, SLOW_RESYNC];
+    for report in cases.into_iter().flat_map(passing_runs) {
+        let (timeline, seed) = (&report.timeline, report.timeline.seed());
+        let saved =
+            lab::encode_session(timeline.simulation().scenario(), seed, timeline.log(), timeline.end());
+        let loaded = lab::decode_session(&saved.expect("a session that can be saved")).expect("a session");
+        assert_eq!(outcomes(&lab::run(&loaded, seed, |_, _| {})), outcomes(&report));
+    }
+}
+
+#[test]
+fn a_step_comes_its_span_after_the_labelled_one_whenever_that_was() {
+    for start in ["0", "1400ms", "20s"] {
+        for report in passing_runs(&SINCE.replace("script:", &format!("script:\n  - pause: {start}"))) {
+            let [.., isolate, heal] = report.timeline.log() else { panic!("two commands") };
+            assert_eq!(heal.at.at.since(isolate.at.at), SimDuration::millis(4_300));
+        }
+    }
+}
+
+#[test]
+fn steps_that_cannot_be_meant_are_errors() {
+    let question = "{predict: Q, choices: {a: 1, b: OK}}";
+    for script in [
+        "{pause: 1s, after: 1s, since: nothing}",
+        "{pause: 1s, after: 1s, since: own, label: own}",
+        "{pause: 1s, after: 1s, since: later}, {pause: 1s, label: later}",
+        "{pause: 1s, label: first}, {pause: 1s, since: first}",
+        "{pause: 1s, label: twice}, {pause: 1s, label: twice}",
+        "{predict: Q, choices: {a: refused, b: an error}}",
+        &format!("{question}, {{write: {{key: x, value: 1}}, answer: a}}"),
+        &format!("{question}, {{crash: a, answer: b}}"),
+        "{delete: {key: x, if_version: last}}",
+        "{set: {access: read_only}}",
+    ] {
+        assert!(errors(&format!("{{title: T, script: [{script}]}}")).is_some(), "{script}");
+    }
+}
+
+#[test]
+fn only_the_choices_that_describe_the_outcome_are_right_answers() {
+    let (read, write) = ("read: {key: x, level: all}", "write: {key: x, value: 2, level: all}");
+    let count = "increment: {key: likes, level: all}";
+    for (fault, operation, right) in [
+        ("pause: 0", read, &["1"][..]),
+        ("pause: 0", write, &["OK"]),
+        ("pause: 0", count, &["OK"]),
+        ("crash: b", read, &["refused", "an error"]),
+        ("crash: b", write, &["refused", "an error"]),
+        ("isolate: b", read, &["a timeout", "an error"]),
+        ("isolate: b", write, &["a timeout", "an error"]),
+    ] {
+        for choice in ["1", "OK", "refused", "a timeout", "an error"] {
+            let preset = format!(
+                "{{title: T, data: {{x: 1, likes: {{counter: 0}}}}, script: [{{{fault}}}, \
+                 {{predict: Q, choices: {{a: {choice}, b: other}}}}, {{{operation}, answer: a}}]}}"
+            );
+            let passes = errors(&preset).is_none() && runs(&preset).all(|report| report.exit_code() == 0);
+            assert_eq!(passes, right.contains(&choice), "{preset}");
+        }
+    }
+}
+
+#[test]
+fn a_local_read_returns_the_write_that_is_rolled_back() {
+    let local = MAJORITY_READ.replace("level: majority", "level: one");
+    passing_runs(&local.replacen("returns: 7", "returns: 8", 1).replace("upholds", "violated"));
+}
+
+#[test]
+fn a_majority_read_returns_a_write_once_the_replica_knows_that_a_majority_has_it() {
+    let script = "
+data: {x: old}
+script:
+  - predict: Q
+    choices: {a: OK, b: old, c: new, d: refused}
+  - {write: {key: x, value: new}, answer: a}
+  - {read: {key: x}, answer: c}
+  - {read: {key: x, at: b}, answer: b, claim: {replica: b, key: x, holds: new}}
+  - {read: {key: x, at: b}, answer: c, after: 1100ms}
+  - destroy: c
+  - restart: c
+  - {read: {key: x, at: c}, answer: d}
+  - {read: {key: x, at: c}, answer: c, after: 2s}
+";
+    for setting in [
+        "cluster: {replication: {primary: {acks: majority, read_concern: majority}}}",
+        "cluster: {replication: {primary: {}}}\nclients: [{name: ann, level: majority}]",
+    ] {
+        passing_runs(&format!("title: T\n{setting}{script}"));
+    }
+    let alone = "{title: T, cluster: {replicas: 1, replication: {primary: {read_concern: majority}}}, \
+                 script: [{write: {key: x, value: 1}}, {read: {key: x}, claim: {read: last, returns: 1}}]}";
+    passing_runs(alone);
+}
+
+#[test]
+fn the_help_for_a_read_level_under_a_primary_names_levels_that_are_accepted() {
+    let with = |level: &str| errors(&MAJORITY_READ.replace("level: majority", &format!("level: {level}")));
+    for refused in ["quorum", "all", "2", "local_quorum", "strong"] {
+        let text = with(refused).expect("an error");
+        for accepted in ["majority", "one"] {
+            assert!(text.contains(&format!("`{accepted}`")) && with(accepted).is_none(), "{text}");
+        }
+    }
+}
+
+#[test]
+fn without_a_pre_vote_one_bad_link_deposes_the_primary_again_and_again() {
+    let elections =
+        |report: &RunReport| count_events(report, |it| matches!(it, ReplicationEvent::BecamePrimary { .. }));
+    for report in passing_runs(HALF_A_SWITCH) {
+        assert!(elections(&report) >= 8, "{}", elections(&report));
+    }
+    for report in runs(&HALF_A_SWITCH.replace("pre_vote: false", "pre_vote: true")) {
+        assert_eq!(elections(&report), 0);
+        assert!(outcomes(&report).iter().flatten().all(OperationOutcome::is_ok));
+    }
+}
+
+#[test]
+fn without_a_pre_vote_a_member_that_returns_deposes_the_leader() {
+    for protocol in ["primary", "multi_region"] {
+        for pre_vote in [true, false] {
+            let preset = format!(
+                "{{title: T, cluster: {{replication: {{{protocol}: {{election: {{pre_vote: {pre_vote}}}}}}}}}, script: \
+                 [{{isolate: c}}, {{write: {{key: x, value: 1}}}}, {{heal: all, after: 25s}}, {{pause: 40s}}]}}"
+            );
+            for report in passing_runs(&preset) {
+                let elections =
+                    count_events(&report, |it| matches!(it, ReplicationEvent::BecamePrimary { .. }));
+                assert_eq!(elections == 0, pre_vote, "{preset}");
+            }
+        }
+    }
+}
+
+#[test]
+fn repeated_requests_for_a_full_resync_begin_no_second_copy() {
+    for report in passing_runs(SLOW_RESYNC) {
+        assert_eq!(count_events(&report, |it| matches!(it, ReplicationEvent::StartedFullResync { .. })), 3);
+    }
+}
+
+#[test]
+fn a_dropped_request_is_never_written_and_a_held_one_is_written_after_its_timeout() {
+    let (head, _) = DELAYED_REQUEST.split_once("  - message").expect("a step");
+    for replication in ["primary: {timeout: 5s}", "chain: {}"] {
+        let head =
+            head.replace("primary: {timeout: 60s}", replication).replace("latency: 1s", "latency: 10ms");
+        let end = |value| format!("expect: [converged, {{replica: dns, key: endpoint, holds: {value}}}]");
+        let times_out = "  - until: {timed_out: 1}\n";
+        passing_runs(&format!("{head}  - message: {{number: 0, do: drop}}\n{times_out}{}", end("plan-100")));
+        let (hold, deliver) =
+            ("  - message: {number: 0, do: hold}\n", "  - message: {number: 0, do: deliver}\n");
+        passing_runs(&format!("{head}{hold}{times_out}{deliver}  - pause: 1s\n{}", end("plan-101")));
+    }
+}
+
+/// Tries each fault on each message on the screen, and returns their kinds.
+fn try_message_faults(simulation: &Simulation) -> Vec<MessageKind> {
+    use MessageFault::{Delay, Deliver, Drop, Duplicate, Hold};
+    use MessageKind::{Forward, ForwardReply, RequestVote, Vote};
+    let try_faults = |message: laggard::sim::MessageView| {
+        for fault in [Deliver, Drop, Duplicate, Delay(SimDuration::secs(1)), Hold] {
+            let result =
+                simulation.clone().apply(&Command::Message { id: message.id, fault }, &mut Vec::new());
+            let expected = match message.kind {
+                Forward | ForwardReply | RequestVote | Vote if fault == Duplicate => {
+                    Err(CommandError::NoDuplicates)
+                }
+                Forward | ForwardReply | RequestVote | Vote => Ok(()),
+                _ => Err(CommandError::PartOfStream),
+            };
+            assert_eq!(result, expected, "{fault:?} of {:?}", message.kind);
+        }
+        message.kind
+    };
+    simulation.messages().map(try_faults).collect()
+}
+
+#[test]
+fn only_messages_of_the_replication_connection_refuse_to_be_late() {
+    let mut kinds = BTreeSet::new();
+    for replication in ["primary: {acks: majority, election: {timeout: 3s}}", "chain: {}"] {
+        let preset = format!(
+            "{{title: T, cluster: {{replication: {{{replication}}}}}, script: \
+             [{{write: {{key: x, value: 1, at: b}}}}, {{crash: a, after: 1s}}, {{pause: 8s}}]}}"
+        );
+        for mut report in passing_runs(&preset) {
+            let end = report.timeline.end();
+            report.timeline.seek(report.timeline.beginning());
+            while report.timeline.position() < end && report.timeline.step_within(end.at) {
+                kinds.extend(try_message_faults(report.timeline.simulation()));
+            }
+        }
+    }
+    for kind in [MessageKind::ForwardReply, MessageKind::Vote, MessageKind::Stream, MessageKind::Write] {
+        assert!(kinds.contains(&kind), "{kinds:?}");
+    }
+}
