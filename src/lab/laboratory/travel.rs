@@ -268,12 +268,14 @@ impl Laboratory {
         true
     }
 
-    /// Performs the next step if it is due. Else time passes until `due`, or until the exact moment that is awaited.
+    /// Performs the next step if it is due. Else time passes until `due`, or until the exact moment that is awaited. The
+    /// wall clock wakes the actor late, and a script's durations must not grow by that.
     fn step(&mut self, due: SimTime) -> bool {
         match &self.run_until {
-            Some(RunUntil { target: moment @ RunTarget::Moment(_), .. }) => {
-                moment.advance(&mut self.timeline, due)
-            }
+            Some(
+                RunUntil { target: target @ RunTarget::Moment(_), .. }
+                | RunUntil { target, by_script: true, .. },
+            ) => target.advance(&mut self.timeline, due),
             _ => RunTarget::Time(due).advance(&mut self.timeline, due),
         }
     }
