@@ -13,6 +13,7 @@ mod linear;
 mod new;
 mod notes;
 mod output;
+mod repeated_lines;
 mod screen;
 mod serve;
 mod settings;

@@ -8,7 +8,7 @@ use std::{
 };
 
 use crate::{
-    base::{RunPosition, Seed},
+    base::Seed,
     check::{Verdict, convergence_blocker},
     classroom::course::unintroduced_terms,
     lab::{self, ExpectationResult, LessonPrompt, Narrator, RunReport},
@@ -18,6 +18,7 @@ use crate::{
 use super::{
     given::load,
     output::{ConsoleOutput, EXIT_REFUSED},
+    repeated_lines::{RunLine, background_pattern, fold_repetitions},
 };
 
 /// The number of lost writes that the summary explains.
@@ -48,20 +49,29 @@ fn with_progress_message<T>(name: &str, work: impl FnOnce() -> T) -> T {
 /// `laggard run PRESET`.
 pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, out: &mut ConsoleOutput) -> u8 {
     out.print(&format!("{}  (seed {})\n", scenario.title, seed.0));
-    let mut lines: Vec<(RunPosition, String)> = Vec::new();
+    let mut lines: Vec<RunLine> = Vec::new();
     let report = with_progress_message(&scenario.title, || {
         lab::run(scenario, seed, |timeline, fact| {
             if let Some(line) = (Narrator { timeline }).line(fact) {
                 let cause = line.cause.map_or_else(String::new, |cause| format!("  [{cause}]"));
-                lines.push((line.at, format!("{:>9}  {}{cause}\n", line.at.at.to_string(), line.text)));
+                let text = format!("{:>9}  {}{cause}", line.at.at.to_string(), line.text);
+                lines.push(RunLine {
+                    at: line.at,
+                    text,
+                    pattern: background_pattern(&fact.kind, &line.text),
+                });
             }
         })
     });
-    lines.extend(report.said.iter().map(|(at, prompt)| (*at, prompt_text(prompt))));
+    lines.extend(report.said.iter().map(|(at, prompt)| RunLine {
+        at: *at,
+        text: prompt_text(prompt),
+        pattern: None,
+    }));
     // A stable sort: a prompt comes after the events of its moment, and before later ones.
-    lines.sort_by_key(|(at, _)| *at);
-    for (_, line) in &lines {
-        out.print(line);
+    lines.sort_by_key(|line| line.at);
+    for line in fold_repetitions(&lines) {
+        out.print(&format!("{line}\n"));
     }
     print_summary(&report, out);
     report.exit_code()
@@ -69,10 +79,10 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, out: &mut ConsoleOutput)
 
 fn prompt_text(prompt: &LessonPrompt) -> String {
     match prompt {
-        LessonPrompt::Text(text) => format!("           | {text}\n"),
+        LessonPrompt::Text(text) => format!("           | {text}"),
         LessonPrompt::Question { question, choices } => {
             let choices: Vec<String> = choices.iter().map(|c| format!("[{}] {}", c.letter, c.text)).collect();
-            format!("           ? {question}  {}\n", choices.join("  "))
+            format!("           ? {question}  {}", choices.join("  "))
         }
     }
 }
