@@ -5,6 +5,8 @@ mod actor;
 mod awaited_event;
 pub mod chart;
 mod command_log;
+mod command_replay;
+mod command_timing;
 mod comparison;
 pub mod diagnosis;
 mod events;
@@ -27,6 +29,7 @@ mod snapshot;
 mod speed;
 mod step_focus;
 mod suggested_values;
+mod told_read;
 
 pub use crate::{
     sentences::CallError,
@@ -64,3 +67,4 @@ pub use snapshot::{
 pub use speed::Speed;
 pub use step_focus::StepFocus;
 pub use suggested_values::{format_typed, next_value, offers};
+pub use told_read::ToldRead;

@@ -9,6 +9,7 @@
 
 mod builtin;
 mod changed;
+mod changed_commands;
 mod correction_trial;
 pub mod file;
 pub mod limits;

@@ -10,6 +10,7 @@
 //! config         what a user changed while a run went on
 //! conditions     what a script or a person waits for
 //! explanations   why a replica is stale, what repairs it, what would have prevented it
+//! writes         what became of one write
 //! settings       a setting of the cluster and what its value means
 //! advice         what to try next
 //! status         what the laboratory answers to a request on its screen
@@ -30,6 +31,7 @@ mod requests;
 mod settings;
 mod status;
 mod text;
+mod writes;
 
 pub use advice::{
     Advice, AfterRecovery, PAUSED_HINTS, SCRIPT_HINT, Tip, actions_left_text, goal_reached_text,
@@ -39,8 +41,8 @@ pub use conditions::{condition_text, step_text};
 pub use config::{config_text, ratio, setting_text};
 pub use events::{EventContext, OverwriteReason, event_text};
 pub use explanations::{
-    DeliveryEffect, PreventionEffect, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
-    missing_write_text, prevention_lines, repair_text,
+    DeliveryEffect, FRESH_READ, PreventionEffect, ReplicaFinding, commands_text, delivery_text,
+    endless_wait_text, missing_write_text, prevention_lines, read_text, repair_text,
 };
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
 pub use outcomes::{
@@ -56,6 +58,7 @@ pub use settings::{
 };
 pub use status::{ANOMALY_SEARCH_LIMIT, AwaitedEvent, StatusMessage};
 pub use text::{guarantee_text, values_text, versions_text};
+pub use writes::{WriteEnding, WriteFinding};
 
 #[cfg(test)]
 mod tests;

@@ -1,10 +1,23 @@
 //! `laggard run PRESET --why` and `--set` in the real program: kinds of mistakes that explanations by rule used to make.
 
+#[path = "why/prevention.rs"]
+mod prevention;
+#[path = "why/replay.rs"]
+mod replay;
+#[path = "why/support.rs"]
+mod support;
+#[path = "why/writes.rs"]
+mod writes;
+
 use std::{
     io::Write as _,
     process::{Command, Output, Stdio},
 };
 
+use laggard::{
+    base::Seed,
+    lab::{self, EventCategory, Narrator},
+};
 use serde_json::Value;
 
 fn laggard(preset: &str, arguments: &[&str]) -> Output {
@@ -110,4 +123,39 @@ fn nobody_waits_for_a_moment_after_the_end_of_the_run() {
     let told = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(2), "{told}");
     assert!(told.contains("the run is over at "), "{told}");
+}
+
+#[test]
+fn a_write_that_is_not_lost_is_explained_itself_and_no_replica_in_its_place() {
+    let (told, _) = why(include_str!("cases/cancelled-wait.yaml"), "w0");
+    assert!(told.starts_with("ann wrote sold (w0)") && !told.contains("fresh"), "{told}");
+    let (_, sets) = why(include_str!("cases/dynamodb-2025.yaml"), "w3");
+    assert_eq!(sets, ["if_version.slow=last"]);
+}
+
+/// The lines of a run; the stopped messages that they tell of, one by one or as a count; and those of its events.
+fn lines_and_stopped_messages(preset: &str, seed: u64) -> (usize, u64, u64) {
+    let output = laggard(preset, &["--seed", &seed.to_string()]);
+    let text = String::from_utf8(output.stdout).expect("UTF-8");
+    let count = |line: &str| line.split_once(" more times")?.0.rsplit('(').next()?.parse::<u64>().ok();
+    let stopped = text.lines().filter(|line| line.contains("stopped it"));
+    let mut died = 0;
+    lab::run(&support::scenario(preset), Seed(seed), |timeline, fact| {
+        died += u64::from(
+            Narrator { timeline }.line(fact).is_some_and(|line| line.category == EventCategory::Died),
+        );
+    });
+    (text.lines().count(), stopped.map(|line| count(line).unwrap_or(1)).sum(), died)
+}
+
+#[test]
+fn a_background_event_that_repeats_is_told_once_and_then_counted() {
+    let preset = include_str!("cases/cut-off-for-hours.yaml");
+    let elects = preset.replace("cut_off: refuse", "election: members").replace("3h", "20m");
+    let runs = (1..=20).map(|seed| (preset, seed)).chain([(&*elects, 1)]);
+    for (preset, seed) in runs {
+        let (lines, told, died) = lines_and_stopped_messages(preset, seed);
+        assert!(lines < 100 && died > 200, "seed {seed}: {lines} lines for {died} messages of {preset}");
+        assert_eq!(told, died, "seed {seed}: {preset}");
+    }
 }

@@ -1,5 +1,5 @@
-//! `laggard run PRESET --why WHAT`: the cause of a stale replica, a lost write or a stale read, what repairs it, and what
-//! would have prevented it; in sentences, or as one JSON object.
+//! `laggard run PRESET --why WHAT`: the cause of a stale replica or a stale read, or what became of a write; what repairs it, and
+//! what would have prevented it; in sentences, or as one JSON object.
 
 use std::sync::Arc;
 
@@ -11,13 +11,17 @@ use crate::{
     base::{KeyId, Seed, SimTime, WriteId},
     check::{Anomaly, AnomalyKind},
     lab::{
-        self, Narrator, Timeline,
-        diagnosis::{ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan, TestedChange},
+        self, Narrator, Timeline, ToldRead,
+        diagnosis::{
+            ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan, TestedChange,
+            WriteHistory,
+        },
     },
     scenario::{
         Scenario,
         problem::{nearest, quoted},
     },
+    sim::Simulation,
     tui::shell_quote,
 };
 
@@ -47,16 +51,14 @@ pub(super) fn why(
         }
         timeline.seek_time(at);
     }
-    let subject = match parse_subject(&mut timeline, what) {
-        Ok(subject) => subject,
+    let question = match parse_question(&mut timeline, what) {
+        Ok(question) => question,
         Err(problem) => {
             out.error(&format!("error: --why {}: {problem}", quoted(what)));
             return EXIT_REFUSED;
         }
     };
-    let findings = Diagnosis::new(&timeline, &subject).finish();
-    let narrator = Narrator { timeline: &timeline };
-    let sentences = narrator.explanation(&subject, &findings).lines;
+    let (sentences, findings) = answer(&timeline, &question);
     if form == ExplanationFormat::Json {
         out.print(&format!("{}\n", to_json(what, &timeline, &findings, &sentences)));
         return 0;
@@ -71,20 +73,47 @@ pub(super) fn why(
     0
 }
 
-/// The subject that `what` names. The playhead goes to the moment at which it showed.
-fn parse_subject(timeline: &mut Timeline, what: &str) -> Result<DiagnosisSubject, String> {
-    let simulation = timeline.simulation();
+enum WhyQuestion {
+    Subject(DiagnosisSubject),
+    Read(ToldRead),
+    /// A write that is not lost.
+    Write(WriteHistory),
+}
+
+fn answer(timeline: &Timeline, question: &WhyQuestion) -> (Vec<String>, DiagnosisResult) {
+    let (narrator, names) = (Narrator { timeline }, timeline.simulation().names());
+    let (mut sentences, subject) = match question {
+        WhyQuestion::Subject(subject) => (Vec::new(), Some(subject.clone())),
+        WhyQuestion::Read(read) => (Vec::new(), Some(read.subject(timeline))),
+        WhyQuestion::Write(WriteHistory { version, findings, subject }) => {
+            (findings.iter().map(|finding| finding.text(version, &names)).collect(), subject.clone())
+        }
+    };
+    let Some(subject) = subject else { return (sentences, DiagnosisResult::default()) };
+    let findings = Diagnosis::new(timeline, &subject).finish();
+    sentences.extend(match question {
+        WhyQuestion::Read(read) => narrator.read_explanation(read, &subject, &findings).lines,
+        WhyQuestion::Subject(_) | WhyQuestion::Write(_) => narrator.explanation(&subject, &findings).lines,
+    });
+    (sentences, findings)
+}
+
+/// The question that `what` asks. The playhead goes to the moment of a read or of a loss.
+fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, String> {
     if what == "last-read" {
         let Some(read) = timeline.ledger().last_read.clone() else {
             return Err("nothing has been read by then\nhelp: --at chooses a later time".into());
         };
         timeline.seek(read.at);
-        let anomaly = find_anomaly(timeline, |anomaly| anomaly.op == Some(read.op));
-        return Ok(anomaly.map_or(DiagnosisSubject::Replica(read.node, read.key), DiagnosisSubject::Anomaly));
+        return Ok(WhyQuestion::Read(ToldRead { op: read.op, node: read.node, key: read.key }));
     }
-    if let Some(write) = what.strip_prefix('w').and_then(|number| number.parse().ok()).map(WriteId) {
-        return write_subject(timeline, write);
+    match what.strip_prefix('w').and_then(|number| number.parse().ok()).map(WriteId) {
+        Some(write) => write_question(timeline, write),
+        None => parse_replica(timeline.simulation(), what).map(WhyQuestion::Subject),
     }
+}
+
+fn parse_replica(simulation: &Simulation, what: &str) -> Result<DiagnosisSubject, String> {
     let (name, key) = what.split_once(':').map_or((what, None), |(name, key)| (name, Some(key)));
     let scenario = simulation.scenario();
     let node = scenario.node_named(name).ok_or_else(|| {
@@ -103,23 +132,16 @@ fn parse_subject(timeline: &mut Timeline, what: &str) -> Result<DiagnosisSubject
     Ok(DiagnosisSubject::Replica(node, KeyId::at(index)))
 }
 
-fn find_anomaly(timeline: &Timeline, is_it: impl Fn(&Anomaly) -> bool) -> Option<Arc<Anomaly>> {
-    timeline.ledger().anomalies().iter().filter(|anomaly| is_it(anomaly)).last().cloned()
-}
-
-fn write_subject(timeline: &mut Timeline, write: WriteId) -> Result<DiagnosisSubject, String> {
-    let is_loss = |anomaly: &Anomaly| anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(write);
-    if let Some(loss) = find_anomaly(timeline, is_loss) {
+fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion, String> {
+    let is_loss =
+        |anomaly: &&Arc<Anomaly>| anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(write);
+    let loss = timeline.ledger().anomalies().iter().rev().find(is_loss).cloned();
+    if let Some(loss) = loss {
         timeline.seek(loss.at);
-        return Ok(DiagnosisSubject::Anomaly(loss));
+        return Ok(WhyQuestion::Subject(DiagnosisSubject::Anomaly(loss)));
     }
-    let mut keys = (0..timeline.simulation().keys().len()).map(KeyId::at);
-    let Some(record) = keys.find_map(|key| timeline.ledger().record(key, write)) else {
-        return Err("no such write is remembered by then\nhelp: `laggard run PRESET` names them all".into());
-    };
-    let key = record.version.key;
-    let lacks = timeline.simulation().owners(key).find(|node| record.reflected(*node).is_none());
-    Ok(DiagnosisSubject::Replica(lacks.unwrap_or(record.coordinator), key))
+    let unknown = "no such write is remembered by then\nhelp: `laggard run PRESET` names them all";
+    WriteHistory::of(timeline, write).map(WhyQuestion::Write).ok_or_else(|| unknown.into())
 }
 
 fn to_json(what: &str, timeline: &Timeline, findings: &DiagnosisResult, sentences: &[String]) -> Value {

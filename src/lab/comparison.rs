@@ -2,14 +2,16 @@
 //! change of the preset. It follows the playhead, forwards and backwards.
 //!
 //! ```text
-//! line     ──c────c──────c──●        c: the commands of the line, each given to the other run at the same moment
+//! line     ──c────c──────c──●        c: the commands of the line, each given to the other run too: `command_timing` says when
 //! other    s─c────c──────c──●        s: the setting that differs. The other run refuses what it cannot do.
 //! ```
 
 use std::{mem::discriminant, sync::Arc};
 
 use super::{
-    ClockState, CommandSource, LoggedCommand, Snapshot, Timeline,
+    ClockState, CommandSource, Snapshot, Timeline,
+    command_replay::{CommandReplay, RepeatResult, RepeatedCommand, ReplayDelay},
+    command_timing::TimedCommand,
     events::SnapshotCache,
     quiescence,
     snapshot::{Comparison, ComparisonKind},
@@ -34,10 +36,10 @@ pub enum CompareWith {
 
 impl CompareWith {
     /// A command of the line as the other run receives it; `None` if it would undo the difference.
-    fn applied_to(&self, command: &Command) -> Option<Command> {
+    fn applied_to(&self, command: &Command, scenario: &Scenario) -> Option<Command> {
         match (self, command) {
             (Self::Setting(own), Command::Set(other)) if discriminant(own) == discriminant(other) => None,
-            (Self::Change(change), command) => change.applied_to(command),
+            (Self::Change(change), command) => change.applied_to(command, scenario),
             (Self::Setting(_) | Self::Branch(_), command) => Some(command.clone()),
         }
     }
@@ -45,12 +47,12 @@ impl CompareWith {
 
 #[derive(Debug)]
 pub(super) struct ComparisonRun {
-    run: Timeline,
+    replay: CommandReplay,
     with: CompareWith,
     /// The end of the other run when the comparison began.
     end: RunPosition,
-    /// The commands of the line that the other run has received.
-    repeated: Vec<RepeatedCommand>,
+    /// The next command of the line waits in the other run, until this time at the latest.
+    waits_until: Option<SimTime>,
     /// The beginning of the line at that time. If the line forgets it, the runs have no common past.
     beginning: RunPosition,
     lags: bool,
@@ -59,29 +61,10 @@ pub(super) struct ComparisonRun {
     cache: SnapshotCache,
 }
 
-#[derive(Debug)]
-struct RepeatedCommand {
-    original: LoggedCommand,
-    result: RepeatResult,
-}
-
-#[derive(Debug)]
-enum RepeatResult {
-    Applied(RunPosition),
-    /// It would have undone the difference.
-    Skipped,
-    Refused(String),
-}
-
-impl RepeatedCommand {
-    fn applied_at(&self) -> Option<RunPosition> {
-        if let RepeatResult::Applied(at) = self.result { Some(at) } else { None }
-    }
-
-    fn refusal(&self) -> Option<String> {
-        let RepeatResult::Refused(why) = &self.result else { return None };
-        Some(format!("{} at {}: {why}", self.original.command.name(), self.original.at.at))
-    }
+fn refusal(repeated: &RepeatedCommand) -> Option<String> {
+    let RepeatResult::Refused(why) = &repeated.result else { return None };
+    let original = &repeated.timed.original;
+    Some(format!("{} at {}: {why}", original.command.name(), original.at.at))
 }
 
 impl ComparisonRun {
@@ -106,9 +89,9 @@ impl ComparisonRun {
         };
         Ok(Self {
             end: run.end(),
-            run,
+            replay: CommandReplay::new(run),
             with,
-            repeated: Vec::new(),
+            waits_until: None,
             beginning: line.beginning(),
             lags: false,
             followed: None,
@@ -123,8 +106,8 @@ impl ComparisonRun {
 
     /// The time of the next event of the other run; `None` if no event will change the picture.
     pub(super) fn wakes_at(&self) -> Option<SimTime> {
-        let quiet = !self.run.is_in_past() && quiescence::is_quiescent(&self.run);
-        if quiet { None } else { self.run.next_at() }
+        let quiet = !self.replay.run.is_in_past() && quiescence::is_quiescent(&self.replay.run);
+        self.replay.run.next_at().filter(|_| !quiet).into_iter().chain(self.waits_until).min()
     }
 
     /// Brings the other run towards the playhead of the line, by at most `steps` steps. Returns true once it is there.
@@ -134,12 +117,13 @@ impl ComparisonRun {
             self.lags = false;
             return true;
         }
-        let before = self.run.position();
+        let before = (self.replay.run.position(), self.replay.run.generation());
         let is_there = match self.with {
             CompareWith::Branch(_) => self.follow_branch(line, &mut steps),
             CompareWith::Setting(_) | CompareWith::Change(_) => self.repeat_commands(line, &mut steps),
         };
-        if self.run.position() < before || self.followed.is_some_and(|(_, line, _)| line != now.1) {
+        let has_gone_back = self.replay.run.position() < before.0 || self.replay.run.generation() != before.1;
+        if has_gone_back || self.followed.is_some_and(|(_, line, _)| line != now.1) {
             self.cache.forget_past();
         }
         if is_there {
@@ -156,12 +140,12 @@ impl ComparisonRun {
 
     /// The progress on the way to the playhead, in percent.
     pub(super) fn progress(&self, line: &Timeline) -> u64 {
-        let (there, here) = (self.run.position().at.0, line.position().at.0);
+        let (there, here) = (self.replay.run.position().at.0, line.position().at.0);
         (u128::from(there) * 100 / u128::from(here.max(1))).try_into().unwrap_or(100)
     }
 
     pub(super) fn snapshot(&mut self, line: &Timeline, focus: KeyId, clock: ClockState) -> Comparison {
-        let simulation = self.run.simulation();
+        let simulation = self.replay.run.simulation();
         let is_known = focus.index() < simulation.keys().len();
         let focus = if is_known { focus } else { simulation.scenario().focus };
         let change = match &self.with {
@@ -169,95 +153,52 @@ impl ComparisonRun {
             CompareWith::Branch(_) | CompareWith::Setting(_) => None,
         };
         let kind = if let CompareWith::Branch(_) = self.with {
-            let fork_point = line.fork_point(self.run.log(), self.run.end());
+            let fork_point = line.fork_point(self.replay.run.log(), self.replay.run.end());
             ComparisonKind::Branch { fork_point, branch_end: self.end }
         } else {
-            let before = self.repeated.iter().take(line.applied_commands());
-            ComparisonKind::Changed { change, refused: before.filter_map(RepeatedCommand::refusal).collect() }
+            ComparisonKind::Changed {
+                change,
+                refused: self.replay.repeated().iter().filter_map(refusal).collect(),
+            }
         };
-        Comparison { other: Snapshot { clock, ..Snapshot::of(&self.run, focus, &mut self.cache) }, kind }
+        let waiting = self
+            .waits_until
+            .map_or(0, |_| line.applied_commands().saturating_sub(self.replay.repeated().len()));
+        Comparison {
+            other: Snapshot { clock, ..Snapshot::of(&self.replay.run, focus, &mut self.cache) },
+            kind,
+            waiting,
+        }
     }
 
     /// Up to the fork point both runs stand at the same step, beyond it at the same time.
     fn follow_branch(&mut self, line: &Timeline, steps: &mut usize) -> bool {
         let here = line.position();
-        if here <= line.fork_point(self.run.log(), self.run.end()) {
-            self.run.seek_within(here, steps)
+        if here <= line.fork_point(self.replay.run.log(), self.replay.run.end()) {
+            self.replay.run.seek_within(here, steps)
         } else {
-            self.run.seek_time_within(here.at, steps)
+            self.replay.run.seek_time_within(here.at, steps)
         }
     }
 
     fn repeat_commands(&mut self, line: &Timeline, steps: &mut usize) -> bool {
-        let pairs = self.repeated.iter().zip(line.log());
-        let same = pairs.take_while(|(repeated, logged)| repeated.original == **logged).count();
-        // The line has undone the other commands.
-        if let Some(first) = self.repeated[same..].iter().find_map(RepeatedCommand::applied_at) {
-            self.run.seek(first);
-            self.run.truncate_future();
-        }
-        self.repeated.truncate(same);
-        for logged in line.log().iter().take(line.applied_commands()).skip(same) {
-            if !self.advance_to(logged.at, self.repeated.len(), steps) {
-                return false;
-            }
-            let result = self.apply(logged);
-            self.repeated.push(RepeatedCommand { original: logged.clone(), result });
-        }
-        self.advance_to(line.position(), line.applied_commands(), steps)
-    }
-
-    fn apply(&mut self, logged: &LoggedCommand) -> RepeatResult {
-        let Some(command) = self.with.applied_to(&logged.command) else { return RepeatResult::Skipped };
-        if self.run.is_in_past() {
-            self.run.truncate_future();
-        }
-        let at = self.run.position();
-        match self.run.apply(command, logged.cause.clone()) {
-            Ok(()) => RepeatResult::Applied(at),
-            Err(refused) => RepeatResult::Refused(refused.to_string()),
-        }
-    }
-
-    /// Goes to the same time, after the first `count` commands of the line. Returns true once it is there. If both runs
-    /// have made the same steps before this instant, the other run stops at the same step within it; else it performs
-    /// everything that is due.
-    fn advance_to(&mut self, to: RunPosition, count: usize, steps: &mut usize) -> bool {
-        // The other run has a command of its own if it sets the setting that differs.
-        let own = usize::from(matches!(self.with, CompareWith::Setting(_)));
-        let given = own + self.repeated[..count].iter().filter_map(RepeatedCommand::applied_at).count();
-        // Skipped and refused commands are no steps of the other run.
-        let same_step = (to.step + given as u64).saturating_sub(count as u64);
-        let here = self.run.position();
-        let before = SimTime(to.at.0.saturating_sub(1));
-        if here.at > to.at
-            || (here.at == to.at && here.step > same_step)
-            || self.run.applied_commands() > given
-        {
-            self.run.seek_time(before);
-            if to.at == SimTime::ZERO {
-                self.run.seek(RunPosition::default());
-                for _ in 0..own {
-                    self.run.step_within(SimTime::ZERO);
+        let (log, now) = (&line.log()[..line.applied_commands()], line.position());
+        self.replay.retain(log, now.at);
+        self.waits_until = None;
+        for logged in &log[self.replay.repeated().len()..] {
+            let timed =
+                TimedCommand::new(line, logged, self.replay.repeated().last().map(|last| &last.timed));
+            let command = self.with.applied_to(&logged.command, line.simulation().scenario());
+            match self.replay.repeat((&timed, command), now.at, steps) {
+                Ok(()) => {}
+                Err(ReplayDelay::OutOfSteps) => return false,
+                Err(ReplayDelay::Until(time)) => {
+                    self.waits_until = Some(time);
+                    break;
                 }
             }
         }
-        let mut is_same_run = true;
-        if self.run.position().at < to.at {
-            if !self.run.seek_time_within(before, steps) {
-                return false;
-            }
-            is_same_run = self.run.position().step <= same_step;
-        }
-        // Different runs can reach the same step number by chance, so the commands of this instant come first.
-        while self.run.next_at().is_some_and(|next| next <= to.at)
-            && (self.run.applied_commands() < given
-                || !(is_same_run && self.run.position().step >= same_step || self.run.next_is_command()))
-        {
-            self.run.step_within(to.at);
-        }
-        self.run.rest_until(to.at);
-        true
+        self.replay.advance_to(now, log.len(), steps)
     }
 }
 

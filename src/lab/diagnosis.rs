@@ -12,25 +12,30 @@
 //! Work is counted in steps of the simulation, never in time, so the answer is the same on every machine. It is done in
 //! slices, so nobody has to wait for it.
 
+mod change_options;
 mod prevention;
 mod repair_attempt;
 mod repair_options;
+mod target;
+mod write_history;
 
 use std::collections::BTreeMap;
 use std::{collections::VecDeque, sync::Arc, task::Poll};
 
 use crate::{
     action::Command,
-    base::{MessageId, SimDuration},
+    base::{MessageId, NodeId, SimDuration},
     scenario::PresetChange,
 };
 
-use super::Timeline;
+use super::{Timeline, freshness::find_conflicts};
+use prevention::ChangedReplay;
 pub use prevention::{ChangeCost, ChangeResult};
-use prevention::{ChangedReplay, TargetAnomaly};
-pub use repair_attempt::DiagnosisSubject;
+pub use repair_attempt::{BlindOverwrite, DiagnosisSubject};
 use repair_attempt::{MissingWrites, RepairAttempt, RepairGoal, SimulationFork};
 pub use repair_options::effect;
+use target::PreventionTarget;
+pub use write_history::WriteHistory;
 
 /// The effects of messages if they arrived now, in words.
 pub type DeliveryPreviews = Arc<BTreeMap<MessageId, String>>;
@@ -57,6 +62,8 @@ pub struct DiagnosisResult {
     /// `None` if nothing is missing, or if the answer is not known yet.
     pub repair: Option<RepairPlan>,
     pub tried: Vec<TestedChange>,
+    /// The replica is in conflict with this one. Then the repair ends the conflict, and a prevention leaves none.
+    pub conflict_with: Option<NodeId>,
     /// The present experiment.
     pub trying: Option<String>,
 }
@@ -70,7 +77,7 @@ pub struct Diagnosis {
     /// Commands that may help, the smallest set first.
     repairs: VecDeque<Vec<Command>>,
     attempt: Option<RepairAttempt>,
-    target: Option<TargetAnomaly>,
+    target: Option<PreventionTarget>,
     changes: VecDeque<PresetChange>,
     replay: Option<ChangedReplay>,
 }
@@ -78,14 +85,20 @@ pub struct Diagnosis {
 impl Diagnosis {
     pub fn new(timeline: &Timeline, subject: &DiagnosisSubject) -> Self {
         let here = SimulationFork::of(timeline);
-        let (node, key) = match subject {
-            DiagnosisSubject::Replica(node, key) => (*node, *key),
-            DiagnosisSubject::Anomaly(anomaly) => (anomaly.node, anomaly.key),
+        let missing = |node, key| MissingWrites::at(&here, node, key).map(RepairGoal::Caught);
+        let goal = match *subject {
+            DiagnosisSubject::Replica(node, key) => {
+                match find_conflicts(timeline, key).swap_remove(node.index()) {
+                    Some(conflict) => Some(RepairGoal::ConflictEnded { node, other: conflict.with, key }),
+                    None => missing(node, key),
+                }
+            }
+            DiagnosisSubject::Anomaly(ref anomaly) => missing(anomaly.node, anomaly.key),
+            DiagnosisSubject::Overwrite(_) => None,
         };
-        let goal = MissingWrites::at(&here, node, key).map(RepairGoal::Caught);
-        let target = TargetAnomaly::for_subject(timeline, &here, subject);
-        let changes = target.as_ref().map_or_else(VecDeque::new, |target| target.changes(timeline));
-        Self { target, changes, ..Self::with_goal(here, goal) }
+        let target = PreventionTarget::for_subject(timeline, &here, subject);
+        let changes = target.as_ref().map(|target| change_options::change_candidates(target, timeline));
+        Self { target, changes: changes.unwrap_or_default(), ..Self::with_goal(here, goal) }
     }
 
     /// Finds out how all replicas come to hold the same.
@@ -97,8 +110,10 @@ impl Diagnosis {
 
     fn with_goal(here: SimulationFork, goal: Option<RepairGoal>) -> Self {
         let repairs = goal.as_ref().map(|goal| repair_options::repair_candidates(&here.simulation, goal));
+        let conflict_with =
+            if let Some(RepairGoal::ConflictEnded { other, .. }) = goal { Some(other) } else { None };
         Self {
-            findings: DiagnosisResult::default(),
+            findings: DiagnosisResult { conflict_with, ..DiagnosisResult::default() },
             here,
             goal,
             repairs: repairs.unwrap_or_default(),

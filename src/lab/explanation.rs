@@ -4,22 +4,23 @@ use std::collections::BTreeMap;
 
 use crate::{
     action::Command,
-    base::{KeyId, MessageId, NodeId},
+    base::{KeyId, MessageId, NodeId, OperationId},
     check::{StalenessExplanation, explain},
     scenario::PresetChange,
     sentences::{
-        PreventionEffect, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
-        missing_write_text, prevention_lines, repair_text,
+        FRESH_READ, PreventionEffect, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
+        missing_write_text, prevention_lines, read_text, repair_text,
     },
-    sim::MessageView,
+    sim::{EventKind, Fact, MessageView},
 };
 
 use super::{
     diagnosis::{ChangeResult, DiagnosisResult, DiagnosisSubject, RepairPlan, TestedChange, effect},
     freshness::find_conflicts,
-    narrate::Narrator,
+    narrate::{EventCategory, EventLine, Narrator},
     notification::StatusMessage,
     saved::as_step,
+    told_read::ToldRead,
 };
 
 /// Messages whose delivery is tried for a preview.
@@ -30,6 +31,8 @@ pub struct Explanation {
     pub lines: Vec<String>,
     /// The changes that would have prevented it, for a comparison with the run.
     pub preventions: Vec<PresetChange>,
+    /// The read that it is about.
+    pub read: Option<OperationId>,
 }
 
 impl Narrator<'_> {
@@ -47,6 +50,8 @@ impl Narrator<'_> {
                 }
                 lines
             }
+            // The history of the write tells it.
+            DiagnosisSubject::Overwrite(_) => Vec::new(),
         };
         let names = self.timeline.simulation().names();
         lines.extend(findings.repair.as_ref().map(|repair| match repair {
@@ -56,6 +61,7 @@ impl Narrator<'_> {
         }));
         let effect = |tried: &TestedChange| match tried.result {
             ChangeResult::Prevented(cost) => PreventionEffect::Prevented { failed: cost.failed },
+            ChangeResult::Refused if findings.conflict_with.is_some() => PreventionEffect::RefusedOneOfTwo,
             ChangeResult::Refused => PreventionEffect::Refused,
             ChangeResult::Same => PreventionEffect::Nothing,
         };
@@ -65,7 +71,32 @@ impl Narrator<'_> {
         lines.extend(findings.trying.as_ref().map(|change| format!("Trying: {change} …")));
         let prevented = |tried: &&TestedChange| matches!(tried.result, ChangeResult::Prevented(_));
         let preventions = findings.tried.iter().filter(prevented).map(|tried| tried.change.clone()).collect();
-        Explanation { lines, preventions }
+        Explanation { lines, preventions, read: None }
+    }
+
+    /// The same about a read. It begins with the read, unless the subject is the read's own anomaly.
+    pub fn read_explanation(
+        self,
+        read: &ToldRead,
+        subject: &DiagnosisSubject,
+        findings: &DiagnosisResult,
+    ) -> Explanation {
+        let mut explanation = Explanation { read: Some(read.op), ..self.explanation(subject, findings) };
+        let is_own = matches!(subject, DiagnosisSubject::Anomaly(anomaly) if anomaly.op == Some(read.op));
+        if !is_own && let Some(line) = self.answer_line(read.op) {
+            let verdict = (line.category == EventCategory::Read).then(|| FRESH_READ.to_owned());
+            let opening = std::iter::once(read_text(&line.text, line.at.at)).chain(verdict);
+            explanation.lines = opening.chain(explanation.lines).collect();
+        }
+        explanation
+    }
+
+    /// `None` once the journal or the ledger has forgotten the answer.
+    fn answer_line(self, op: OperationId) -> Option<EventLine> {
+        self.timeline.ledger().answered(op)?;
+        let is_answer =
+            |fact: &&Fact| matches!(fact.kind, EventKind::Answered { op: other, .. } if other == op);
+        self.line(self.timeline.journal().facts().rev().find(is_answer)?)
     }
 
     /// How a replica stands, then where the copies of the writes are that it misses.

@@ -8,9 +8,10 @@ use super::Timeline;
 use crate::{
     action::ClusterSettings,
     base::{KeyId, NodeId, WriteId},
-    check::{ForecastResult, Record, Staleness, StalenessForecast, run_history::RunOperation},
+    check::{ForecastResult, Ledger, Record, Staleness, StalenessForecast, run_history::RunOperation},
     data::{CausalOrder, Version},
     net::Network,
+    sim::Simulation,
 };
 
 /// How the value of a replica compares with the acknowledged writes.
@@ -53,7 +54,15 @@ pub(super) struct VersionConflict {
 /// By replica: a conflict with another replica about a key. Counters and sets are merged, so they are never in
 /// conflict.
 pub(super) fn find_conflicts(timeline: &Timeline, key: KeyId) -> Vec<Option<VersionConflict>> {
-    let simulation = timeline.simulation();
+    conflicts_in(timeline.simulation(), timeline.ledger(), key)
+}
+
+/// The same for a copy of a run.
+pub(super) fn conflicts_in(
+    simulation: &Simulation,
+    ledger: &Ledger,
+    key: KeyId,
+) -> Vec<Option<VersionConflict>> {
     let mut conflicts = vec![None; simulation.scenario().replicas.len()];
     if simulation.settings().is_crdt(key) {
         return conflicts;
@@ -64,7 +73,7 @@ pub(super) fn find_conflicts(timeline: &Timeline, key: KeyId) -> Vec<Option<Vers
         let own = here.all_versions().iter().filter(|version| !there.contains(version));
         let others = || there.all_versions().iter().filter(|version| !here.contains(version));
         let mut pairs = own.flat_map(|a| others().map(move |b| (a, b)));
-        pairs.find(|(a, b)| are_in_conflict(timeline, a, b))
+        pairs.find(|(a, b)| are_in_conflict(ledger, a, b))
     };
     let owners: Vec<NodeId> = simulation.owners(key).collect();
     // A thousand replicas are half a million pairs. But they mostly hold two or three different states, so one replica
@@ -109,9 +118,9 @@ pub(super) fn conflicting_write(timeline: &Timeline, version: &Version) -> Optio
     (version.relation(&last.version) == CausalOrder::Concurrent).then_some(last.version.id)
 }
 
-fn are_in_conflict(timeline: &Timeline, a: &Version, b: &Version) -> bool {
+fn are_in_conflict(ledger: &Ledger, a: &Version, b: &Version) -> bool {
     let lost_against = |version: &Version, winner: &Version| {
-        let record = timeline.ledger().find(version.id);
+        let record = ledger.find(version.id);
         record.and_then(|record| record.dropped_for).is_some_and(|(write, ..)| write == winner.id)
     };
     a.relation(b) == CausalOrder::Concurrent && !lost_against(a, b) && !lost_against(b, a)

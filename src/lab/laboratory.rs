@@ -14,6 +14,7 @@ mod external_calls;
 mod lesson;
 mod replay;
 mod state;
+mod told_read;
 mod travel;
 
 #[cfg(test)]
@@ -108,6 +109,7 @@ impl Laboratory {
     /// The present instant, with everything that requests asked for.
     pub fn snapshot(&mut self) -> Snapshot {
         self.command_log.follow(&self.timeline);
+        self.diagnoses.told_read = self.told_read();
         let focus = self.shown_key();
         if let Some(pruned) = self.timeline.pruned()
             && self.comparison.take_if(|comparison| comparison.is_over(&self.timeline)).is_some()
@@ -127,6 +129,7 @@ impl Laboratory {
             staleness_explanation: replica.map(|node| explain(node, focus, simulation, ledger)),
             write_outcomes: write_outcomes(&self.timeline, self.write_outcomes),
             explanation: self.diagnoses.explanation(&self.timeline, focus),
+            told_read: self.diagnoses.told_read,
             convergence_plan: self.diagnoses.convergence_plan(),
             delivery_previews: self.diagnoses.delivery_previews(&self.timeline),
             clock: self.clock,
@@ -175,6 +178,7 @@ impl Laboratory {
     /// Works on the diagnoses for one slice.
     pub fn advance_diagnoses(&mut self) {
         if self.replay.is_none() {
+            self.diagnoses.told_read = self.told_read();
             self.diagnoses.advance(&self.timeline, self.shown_key(), self.clock);
         }
     }
@@ -185,6 +189,7 @@ impl Laboratory {
 
     /// Completes the diagnosis that the user asked for.
     pub fn finish_diagnosis(&mut self) {
+        self.diagnoses.told_read = self.told_read();
         let focus = self.shown_key();
         loop {
             self.diagnoses.advance_subject(&self.timeline, focus, self.clock);

@@ -2,7 +2,7 @@
 
 use crate::action::Condition;
 
-use super::{Narrator, StatusMessage, Timeline, diagnosis::Diagnosis};
+use super::{Narrator, StatusMessage, Timeline, command_timing::waits_for_time, diagnosis::Diagnosis};
 
 /// People wait for this diagnosis, so it is short.
 const MAX_DIAGNOSIS_STEPS: u64 = 10_000;
@@ -40,14 +40,4 @@ pub fn why_never(condition: &Condition, timeline: &Timeline) -> Option<StatusMes
         return Narrator { timeline }.never_converges(diagnosis.findings());
     }
     if waits_for_time(condition) { None } else { quiescence_message(timeline) }
-}
-
-/// True if the condition can come true just because time passes.
-fn waits_for_time(condition: &Condition) -> bool {
-    match condition {
-        Condition::Elapsed(_) => true,
-        Condition::Not(inner) => waits_for_time(inner),
-        Condition::All(parts) | Condition::Any(parts) => parts.iter().any(waits_for_time),
-        _ => false,
-    }
 }

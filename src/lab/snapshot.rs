@@ -20,7 +20,7 @@ use crate::{
 
 use super::{
     Branch, EventLine, Explanation, GoalAttempt, LessonPrompt, Notification, ObserverKnowledge,
-    ReplicaFreshness, SharedCommandLog, Speed, StepFocus, Timeline, TimelineMarkers,
+    ReplicaFreshness, SharedCommandLog, Speed, StepFocus, Timeline, TimelineMarkers, ToldRead,
     chart::SpaceTimeDiagram,
     diagnosis::{DeliveryPreviews, RepairPlan},
     events::SnapshotCache,
@@ -61,6 +61,8 @@ pub struct Snapshot {
     pub anomaly_log: Anomalies,
     /// For the replica that a request asked about, in sentences.
     pub explanation: Explanation,
+    /// The read that the script just judged, or that just ended.
+    pub told_read: Option<ToldRead>,
     /// The commands that make all replicas agree, as far as the diagnosis has found them.
     pub convergence_plan: Option<RepairPlan>,
     /// The effects of messages if they arrived now. Empty unless a request asked at this moment.
@@ -114,6 +116,8 @@ pub struct Snapshot {
 pub struct Comparison {
     pub other: Snapshot,
     pub kind: ComparisonKind,
+    /// The commands of the line that the other run has yet to give, because answers or awaited conditions come later there.
+    pub waiting: usize,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -263,6 +267,7 @@ impl Snapshot {
             write_outcomes: BTreeMap::new(),
             anomaly_log: ledger.anomalies().clone(),
             explanation: Explanation::default(),
+            told_read: None,
             convergence_plan: None,
             delivery_previews: DeliveryPreviews::default(),
             dropped_messages: recent_drops(timeline),

@@ -1,5 +1,13 @@
-//! Changes a preset by `PATH=VALUE`: `cluster.clocks=hlc`, `network.latency=2s`, `cluster.replicas.b.clock.skew=0s`. Two
-//! short forms change many places: `levels=quorum` sets every level of reads and writes, `clocks=right` corrects every clock.
+//! Changes a preset by `PATH=VALUE`: `cluster.clocks=hlc`, `network.latency=2s`, `cluster.replicas.b.clock.skew=0s`. Short
+//! forms change many places:
+//!
+//! ```text
+//! levels=quorum              sets every level of reads and writes
+//! clocks=right               corrects every clock
+//! set.n=3                    gives this value to every `set` step that changes `n`
+//! if_version.ann=last        makes every write of ann conditional
+//! promote_instead_of.a=b     promotes b wherever the script promotes or restarts a
+//! ```
 
 use std::sync::Arc;
 
@@ -46,10 +54,56 @@ fn apply_change(preset: &mut Value, change: &str) -> Result<(), String> {
         }
         "clocks" => Err("clocks can only be made right; what stamps writes is cluster.clocks".into()),
         _ => {
-            *entry_mut(preset, path)? = value;
+            match path.split_once('.') {
+                Some(("set", key)) => change_steps(preset, |step| override_setting(step, key, &value)),
+                Some(("if_version", client)) => {
+                    let first = preset["clients"][0].as_str().or(preset["clients"][0]["name"].as_str());
+                    let is_default = first.unwrap_or(client) == client;
+                    change_steps(preset, |step| make_conditional(step, (client, is_default), &value));
+                }
+                Some(("promote_instead_of", replica)) => {
+                    change_steps(preset, |step| promote_instead(step, replica, &value));
+                }
+                _ => *entry_mut(preset, path)? = value,
+            }
             Ok(())
         }
     }
+}
+
+/// Offers each step of the script to `change`, which returns `None` for a step that it leaves alone.
+fn change_steps(preset: &mut Value, change: impl Fn(&mut Value) -> Option<()>) {
+    for step in items(preset, "script") {
+        change(step);
+    }
+}
+
+fn override_setting(step: &mut Value, key: &str, value: &Value) -> Option<()> {
+    step.get_mut("set")?.get_mut(key)?.clone_from(value);
+    Some(())
+}
+
+/// `is_default`: the client performs the writes that name none.
+fn make_conditional(step: &mut Value, (client, is_default): (&str, bool), value: &Value) -> Option<()> {
+    let write = step.get_mut("write")?.as_mapping_mut()?;
+    let is_own = write.get("by").map_or(is_default, |by| by == client);
+    let has_context = write.get("context").is_some_and(|context| context != "last");
+    (is_own && !has_context && !write.contains_key("if_absent")).then(|| {
+        write.shift_remove("context");
+        write.insert("if_version".into(), value.clone());
+    })
+}
+
+fn promote_instead(step: &mut Value, replica: &str, other: &Value) -> Option<()> {
+    let step = step.as_mapping_mut()?;
+    if step.get("restart").is_some_and(|restarted| restarted == replica) {
+        step.shift_remove("restart");
+        step.insert("promote".into(), other.clone());
+        return Some(());
+    }
+    let promote = step.get_mut("promote")?;
+    let promoted = if promote.is_mapping() { promote.get_mut("replica")? } else { promote };
+    (*promoted == replica).then(|| promoted.clone_from(other))
 }
 
 /// The value at a path with dots; missing maps are created.

@@ -114,6 +114,14 @@ pub fn missing_write_text(
     format!("It misses {} ({}), acknowledged at {from}: {copy}.", trace.value, trace.write)
 }
 
+/// A finished read that no anomaly tells of: its line of the event list, with its time.
+pub fn read_text(event: &str, at: SimTime) -> String {
+    format!("At {at} {event}.")
+}
+
+/// Follows the line of a read that was not stale. Its replica may be.
+pub const FRESH_READ: &str = "That read missed no write that was acknowledged before it began.";
+
 /// The fewest commands that repair a replica, and the time from then on; no command: time alone does.
 pub fn repair_text(repair: Option<(&[Command], SimDuration)>, names: &DisplayNames) -> String {
     match repair {
@@ -134,6 +142,7 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
         Command::Heal(_) => "heal the partition".into(),
         Command::Fault(fault, node) => format!("{} {}", fault.info().name, names.node(*node)),
         Command::Repair(Some(node)) => format!("repair {} now", names.node(*node)),
+        Command::Promote(node, _) => format!("promote {}", names.node(*node)),
         Command::Repair(None) => "repair each replica".into(),
         Command::Message { fault: MessageFault::Deliver, .. } => "deliver the message that you hold".into(),
         Command::SetLink { .. } => "let no link lose anything".into(),
@@ -151,6 +160,8 @@ pub enum PreventionEffect {
     },
     /// Only because the operation itself would have failed.
     Refused,
+    /// Only because one of two writes in conflict would have failed.
+    RefusedOneOfTwo,
     Nothing,
 }
 
@@ -171,6 +182,9 @@ pub fn prevention_lines(tried: &[(&str, PreventionEffect)]) -> Vec<String> {
         line("What would have prevented it", |effect| matches!(effect, PreventionEffect::Prevented { .. })),
         line("These would only have made the operation itself fail", |effect| {
             effect == PreventionEffect::Refused
+        }),
+        line("These would only have made one of the two writes fail", |effect| {
+            effect == PreventionEffect::RefusedOneOfTwo
         }),
         line("These would not have helped", |effect| effect == PreventionEffect::Nothing),
     ];

@@ -336,18 +336,57 @@ fn repairs() -> Vec<String> {
         repair_text(Some((&[], SECOND)), &names()),
         repair_text(Some((&commands[..1], SimDuration::ZERO)), &names()),
         repair_text(Some((&commands, SECOND)), &names()),
+        repair_text(Some((&[Command::Promote(LON, crate::action::PromotionMethod::Hand)], SECOND)), &names()),
         repair_text(None, &names()),
+        read_text("alice read jam at lon", SimTime(SECOND.0)),
+        FRESH_READ.into(),
     ];
     let effects = [
         ("reads and writes at QUORUM", PreventionEffect::Prevented { failed: 0 }),
         ("writes at ALL", PreventionEffect::Prevented { failed: 1 }),
         ("no partition", PreventionEffect::Refused),
+        ("reads at ALL", PreventionEffect::RefusedOneOfTwo),
         ("a right clock", PreventionEffect::Nothing),
     ];
     lines.extend(prevention_lines(&effects));
     let missing = Some(("nyc", missing_writes().remove(0)));
     lines.push(endless_wait_text(missing, &["`- repair: nyc`".to_owned()], Some("anti_entropy")));
     lines
+}
+
+fn write_findings() -> Vec<String> {
+    let (jam, fig) = (version(1, Value::text("jam")), version(2, Value::text("fig")));
+    let (client, node, at) = (ALICE, AMS, SimTime(SECOND.0));
+    let answer =
+        |outcome: Option<_>| WriteFinding::Answer { client, node, answer: outcome.map(|it| (it, at)) };
+    let unseen =
+        |was_overtaken| WriteFinding::Unseen { client, version: Arc::clone(&fig), sent: at, was_overtaken };
+    let endings = [
+        WriteEnding::ReplacedBy(Arc::clone(&fig)),
+        WriteEnding::LostTo(Arc::clone(&fig)),
+        WriteEnding::Discarded(DiscardReason::Resynced),
+        WriteEnding::Discarded(DiscardReason::Crashed),
+        WriteEnding::Purged,
+        WriteEnding::DiskLost,
+    ];
+    let findings = [
+        WriteFinding::Initial,
+        WriteFinding::Written { client, node, at },
+        answer(None),
+        answer(Some(OperationOutcome::Written(jam.id))),
+        answer(Some(OperationOutcome::TimedOut { received: 1, required: 2 })),
+        WriteFinding::Stored(vec![(AMS, at), (LON, at), (NYC, at), (AMS, at)]),
+        WriteFinding::Read { client, node, at, later_reads: 2 },
+        unseen(true),
+        unseen(false),
+        WriteFinding::Shown(vec![AMS, LON]),
+        WriteFinding::Beside { node, sibling: Arc::clone(&fig) },
+        WriteFinding::Hidden(vec![NYC]),
+        WriteFinding::Merged(vec![NYC]),
+        WriteFinding::HeldNowhere,
+    ];
+    let ended = endings.map(|ending| WriteFinding::Ended(ending, vec![(LON, at)]));
+    findings.iter().chain(&ended).map(|finding| finding.text(&jam, &names())).collect()
 }
 
 fn deliveries() -> Vec<String> {
@@ -612,6 +651,7 @@ fn every_sentence() {
     part("Why a replica shows what it shows", findings());
     part("Where the copy of a missing write is", missing_writes());
     part("What repairs a replica, and what would have prevented it", repairs());
+    part("What became of a write", write_findings());
     part("What a message would do now", deliveries());
     let setting = |setting: Setting| format!("{}: {}", setting.value(), setting_meaning(setting));
     let mut texts: Vec<String> = settings().into_iter().map(setting).collect();

@@ -22,6 +22,8 @@ pub struct LoggedCommand {
     pub op: OperationId,
     pub command: Command,
     pub cause: CommandSource,
+    /// True for an operation whose client still waited for an earlier answer.
+    pub overlaps: bool,
 }
 
 /// The origin of a command.
@@ -238,13 +240,14 @@ impl Timeline {
     /// Performs a command at the playhead. In the past this starts a branch.
     pub fn apply(&mut self, command: Command, cause: CommandSource) -> Result<(), CommandError> {
         let (at, op) = (self.position(), self.live.simulation.next_op());
+        let overlaps = matches!(&command, Command::Submit(it) if self.live.simulation.is_waiting(it.client));
         let mut facts = Vec::new();
         self.live.simulation.apply(&command, &mut facts)?;
         if self.cursor < self.log.len() || self.end.step > at.step {
             self.branch_off(at);
         }
         self.undone.clear();
-        self.log.push(LoggedCommand { at, op, command, cause });
+        self.log.push(LoggedCommand { at, op, command, cause, overlaps });
         self.cursor = self.log.len();
         let page = self.journal.page();
         let start = page.len();

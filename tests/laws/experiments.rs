@@ -16,7 +16,7 @@ use laggard::{
         diagnosis::{ChangeResult, Diagnosis, DiagnosisSubject, RepairPlan},
     },
     net::{LinkChange, LinkSelector, PartitionShape},
-    scenario::{Scenario, builtin_presets},
+    scenario::{PresetChange, Scenario, builtin_presets},
     sim::{EventKind, OperationOutcome, Simulation},
 };
 use proptest::prelude::*;
@@ -66,7 +66,11 @@ impl Apart {
             let fresh =
                 self.ledger.staleness(key, self.simulation.held(node, key), &self.simulation).is_none();
             let has = |write: &_| match self.ledger.record(key, *write) {
-                Some(record) => record.reflected(node).is_some(),
+                Some(record) => {
+                    let conflicts = self.simulation.settings().conflict_resolution(key);
+                    record.reflected(node).is_some()
+                        || self.simulation.held(node, key).reflects(&record.version, conflicts)
+                }
                 None => !self
                     .ledger
                     .anomalies()
@@ -105,6 +109,26 @@ fn remedy(timeline: &Timeline, node: NodeId) -> Option<RepairPlan> {
     Diagnosis::new(timeline, &DiagnosisSubject::Replica(node, KeyId(0))).finish().repair
 }
 
+/// Whether two replicas in conflict hold the same after the commands and the time of the plan.
+fn is_right_about_conflict(timeline: &Timeline, (a, b): (NodeId, NodeId), plan: &RepairPlan) -> bool {
+    let (commands, after) = match plan {
+        RepairPlan::ByItself(after) => (&[][..], *after),
+        RepairPlan::Commands(commands, after) => (&commands[..], *after),
+        RepairPlan::Nothing => return true,
+    };
+    let mut apart = Apart::of(timeline);
+    apart.give_all(commands);
+    let simulation = &mut apart.simulation;
+    let until = simulation.position().at + after;
+    while simulation.held(a, KeyId(0)) != simulation.held(b, KeyId(0)) {
+        if simulation.next_at().is_none_or(|at| at > until) {
+            return false;
+        }
+        simulation.step(&mut Vec::new());
+    }
+    true
+}
+
 #[test]
 fn what_is_said_to_mend_a_replica_mends_it_and_nothing_less_does() {
     let told: RefCell<BTreeMap<&'static str, u32>> = RefCell::default();
@@ -115,7 +139,19 @@ fn what_is_said_to_mend_a_replica_mends_it_and_nothing_less_does() {
         for moves in plan.moves.chunks(20) {
             play(&mut timeline, moves);
             for node in timeline.simulation().owners(KeyId(0)).collect::<Vec<_>>() {
-                let Some(remedy) = remedy(&timeline, node) else { continue };
+                let findings = Diagnosis::new(&timeline, &DiagnosisSubject::Replica(node, KeyId(0))).finish();
+                if let Some(other) = findings.conflict_with {
+                    let plan = findings.repair.expect("every conflict is told what ends it");
+                    prop_assert!(
+                        is_right_about_conflict(&timeline, (node, other), &plan),
+                        "{}: {:?}",
+                        node,
+                        plan
+                    );
+                    *told.borrow_mut().entry("a conflict").or_default() += 1;
+                    continue;
+                }
+                let Some(remedy) = findings.repair else { continue };
                 let mut apart = Apart::of(&timeline);
                 let about = (node, KeyId(0));
                 let (held, simulation) = (apart.simulation.held(node, KeyId(0)), &apart.simulation);
@@ -183,8 +219,8 @@ fn written(outcome: &OperationOutcome) -> Option<WriteId> {
 }
 
 /// Whether the same goes wrong where this was set from the beginning; `None` where the operation has no answer there.
-fn happens_with(set: &[String], timeline: &Timeline, anomaly: &Anomaly) -> Option<bool> {
-    let scenario = timeline.simulation().scenario().with_changes(set);
+fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -> Option<bool> {
+    let scenario = timeline.simulation().scenario().with_changes(&change.set);
     let mut again = Timeline::new(Arc::new(scenario.expect("what was tried can be set")), timeline.seed());
     let wrote =
         |op: &OperationId| outcome(timeline, *op).and_then(|outcome| written(&outcome)) == anomaly.write;
@@ -192,19 +228,23 @@ fn happens_with(set: &[String], timeline: &Timeline, anomaly: &Anomaly) -> Optio
     let about = anomaly.op.or_else(|| asked().find(wrote)).expect("nobody writes but us");
     let mut op = about;
     for logged in timeline.log().iter().take_while(|logged| logged.at.step < anomaly.at.step) {
-        again.advance_to(logged.at.at);
-        let mut command = logged.command.clone();
-        if let Command::Submit(ask) = &mut command {
+        // A command that waited holds up the later ones, but no event of that instant comes between them.
+        if again.position().at <= logged.at.at {
+            again.advance_to(logged.at.at);
+        }
+        if let Command::Submit(ask) = &logged.command {
+            let limit = again.position().at + SimDuration::secs(60);
+            while !logged.overlaps && again.simulation().is_waiting(ask.client) && again.step_within(limit) {}
             if logged.op == about {
                 op = again.simulation().next_op();
             }
-            if set[0].starts_with("levels=") {
-                ask.level = None;
-            }
         }
+        let Some(command) = change.applied_to(&logged.command, timeline.simulation().scenario()) else {
+            continue;
+        };
         let _ = again.apply(command, logged.cause.clone());
     }
-    let until = anomaly.at.at + SimDuration::secs(120);
+    let until = anomaly.at.at.max(again.position().at) + SimDuration::secs(120);
     let lost = anomaly.kind == AnomalyKind::LostWrite;
     while (lost || outcome(&again, op).is_none()) && again.step_within(until) {}
     // Only what was answered counts.
@@ -276,7 +316,7 @@ fn what_is_said_to_have_prevented_a_mistake_would_have_and_the_rest_would_not() 
                 let findings =
                     Diagnosis::new(&timeline, &DiagnosisSubject::Anomaly(Arc::clone(&anomaly))).finish();
                 for tried in &findings.tried {
-                    let happens = happens_with(&tried.change.set, &timeline, &anomaly);
+                    let happens = happens_with(&tried.change, &timeline, &anomaly);
                     let (place, wanted) = match tried.result {
                         ChangeResult::Same => (0, Some(true)),
                         ChangeResult::Prevented(_) => (1, Some(false)),

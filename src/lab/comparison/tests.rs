@@ -135,8 +135,8 @@ proptest! {
         for (number, deed) in (0..).zip(deeds) {
             perform(&mut line, deed, number);
             other.follow(&line, usize::MAX);
-            prop_assert_eq!(state(&other.run), state(&fresh(&line, &scenario, slow.clone()).run));
-            prop_assert_eq!(other.run.position().at, line.position().at);
+            prop_assert_eq!(state(&other.replay.run), state(&fresh(&line, &scenario, slow.clone()).replay.run));
+            prop_assert_eq!(other.replay.run.position().at, line.position().at);
         }
     }
 
@@ -156,10 +156,10 @@ proptest! {
         for (number, deed) in (0..).zip(deeds) {
             perform(&mut line, deed, number);
             other.follow(&line, usize::MAX);
-            let (here, there) = (line.simulation().view(), other.run.simulation().view());
+            let (here, there) = (line.simulation().view(), other.replay.run.simulation().view());
             prop_assert_eq!(here.position.step + own, there.position.step);
             prop_assert_eq!(format!("{:?}{:?}", here.replicas, here.messages), format!("{:?}{:?}", there.replicas, there.messages));
-            prop_assert_eq!(line.ledger().tally, other.run.ledger().tally);
+            prop_assert_eq!(line.ledger().tally, other.replay.run.ledger().tally);
         }
     }
 }
@@ -187,7 +187,11 @@ fn commands_of_one_instant_stay_when_another_follows_them_there() {
     for (number, deed) in (0..).zip(deeds) {
         perform(&mut line, deed, number);
         other.follow(&line, usize::MAX);
-        assert_eq!(state(&other.run), state(&fresh(&line, &scenario, slow.clone()).run), "after {deed:?}");
+        assert_eq!(
+            state(&other.replay.run),
+            state(&fresh(&line, &scenario, slow.clone()).replay.run),
+            "after {deed:?}"
+        );
     }
 }
 
@@ -203,8 +207,13 @@ fn a_quorum_beside_a_single_replica_reads_nothing_stale() {
     perform(&mut line, Deed::Pass(3_000), 4);
     let all = fresh(&line, &scenario, CompareWith::Setting(SettingChange::ReadLevel(ConsistencyLevel::All)));
     assert_eq!(line.ledger().tally.stale_reads, 1);
-    assert_eq!(all.run.ledger().tally.stale_reads, 0, "it read {:?}", all.run.ledger().last_read);
-    assert_eq!(all.run.ledger().tally.reads, 1);
+    assert_eq!(
+        all.replay.run.ledger().tally.stale_reads,
+        0,
+        "it read {:?}",
+        all.replay.run.ledger().last_read
+    );
+    assert_eq!(all.replay.run.ledger().tally.reads, 1);
 }
 
 #[test]
@@ -213,7 +222,7 @@ fn what_turns_the_same_setting_stays_away_from_the_other_side() {
     let mut line = Timeline::new(Arc::clone(&scenario), Seed(1));
     perform(&mut line, Deed::Level, 0);
     let other = fresh(&line, &scenario, reads_one());
-    assert_eq!(other.run.simulation().settings().read_level, ConsistencyLevel::One);
+    assert_eq!(other.replay.run.simulation().settings().read_level, ConsistencyLevel::One);
     assert_eq!(line.simulation().settings().read_level, ConsistencyLevel::All);
 }
 
@@ -248,15 +257,15 @@ fn a_branch_is_the_same_until_they_part() {
     for millis in [0, 200, 500, 900] {
         line.seek_time(SimTime(SimDuration::millis(millis).0));
         other.follow(&line, usize::MAX);
-        assert_eq!(state(&line), state(&other.run));
+        assert_eq!(state(&line), state(&other.replay.run));
     }
     line.seek_time(SimTime(SimDuration::millis(6_000).0));
     other.follow(&line, usize::MAX);
     assert_eq!(
-        (line.simulation().view().partitions.len(), other.run.simulation().view().partitions.len()),
+        (line.simulation().view().partitions.len(), other.replay.run.simulation().view().partitions.len()),
         (1, 0)
     );
-    assert_eq!((line.log().len(), other.run.log().len()), (2, 2));
+    assert_eq!((line.log().len(), other.replay.run.log().len()), (2, 2));
     let picture = other.snapshot(&line, KeyId(0), ClockState::Stopped);
     let ComparisonKind::Branch { fork_point: parted, branch_end: told } = picture.kind else {
         panic!("a branch")

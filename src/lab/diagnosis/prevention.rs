@@ -1,22 +1,25 @@
 //! Replays the same seed and the same commands with one change from the beginning: does the same anomaly happen? A
 //! change counts only if the operation still succeeds.
 
-use std::{collections::VecDeque, sync::Arc, task::Poll};
+use std::{sync::Arc, task::Poll};
 
-use super::repair_attempt::{DiagnosisSubject, SimulationFork, operation_of};
+use super::target::{PreventionTarget, TIME_LIMIT, TargetKind};
 use crate::{
-    action::{ClientOperation, Command, KeyOperation, SessionGuarantee},
-    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId},
-    check::{Anomaly, AnomalyKind},
-    lab::{CommandSource, LoggedCommand, Timeline},
-    scenario::{PresetChange, ReplicaSpec, Scenario},
-    sim::{EventKind, OperationOutcome},
+    action::Command,
+    base::{OperationId, SimTime},
+    check::{Anomaly, AnomalyKind, run_history::RunOperation},
+    data::CausalOrder,
+    lab::{
+        LoggedCommand, Timeline,
+        command_replay::{CommandReplay, RepeatResult, RepeatedCommand},
+        freshness::find_conflicts,
+    },
+    scenario::PresetChange,
+    sim::OperationOutcome,
 };
 
-/// The steps of one replay, beyond those of the run itself.
+/// The steps of one replay.
 const MAX_STEPS: u64 = 200_000;
-/// The time after the anomaly in which an answer must come, or a loss must show.
-const TIME_LIMIT: SimDuration = SimDuration::secs(120);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChangeCost {
@@ -33,233 +36,146 @@ pub enum ChangeResult {
     Same,
 }
 
-/// The anomaly that must not happen again.
-#[derive(Debug)]
-pub(super) struct TargetAnomaly {
-    kind: AnomalyKind,
-    /// `None` for an anomaly without an operation.
-    op: Option<OperationId>,
-    at: RunPosition,
-    /// The commands before it.
-    log: Vec<LoggedCommand>,
-    /// The operations that had failed by the present moment.
-    failed: u64,
-    client: Option<ClientId>,
-    key: KeyId,
-    scenario: Arc<Scenario>,
-    seed: Seed,
-}
-
-impl TargetAnomaly {
-    /// `None` if there is nothing to prevent, or if the beginning of the run is forgotten.
-    pub(super) fn for_subject(
-        timeline: &Timeline,
-        here: &SimulationFork,
-        subject: &DiagnosisSubject,
-    ) -> Option<Self> {
-        if timeline.pruned().is_some() {
-            return None;
-        }
-        let mut log = timeline.log()[..timeline.applied_commands()].to_vec();
-        let (kind, op, at, client, key) = match subject {
-            DiagnosisSubject::Anomaly(anomaly) => {
-                let Anomaly { kind, at, client, key, .. } = **anomaly;
-                let op = operation_of(timeline, anomaly);
-                if op.is_none() && kind != AnomalyKind::SplitBrain {
-                    return None;
-                }
-                log.retain(|logged| logged.at.step < at.step);
-                (kind, op, at, client, key)
-            }
-            DiagnosisSubject::Replica(node, key) => {
-                let (read, op) = stale_read_here(here, *node, *key)?;
-                let (at, client, cause) = (timeline.position(), read.client, CommandSource::Program);
-                log.push(LoggedCommand { at, op, command: Command::Submit(read), cause });
-                (AnomalyKind::StaleRead, Some(op), at, Some(client), *key)
-            }
-        };
-        let failed = here.ledger.tally.refused + here.ledger.tally.timed_out;
-        let scenario = Arc::clone(here.simulation.scenario());
-        Some(Self { kind, op, at, log, failed, client, key, scenario, seed: timeline.seed() })
-    }
-
-    /// Changes that might have prevented it, the likeliest first.
-    pub(super) fn changes(&self, timeline: &Timeline) -> VecDeque<PresetChange> {
-        let has_skew_command = self.log.iter().any(|logged| matches!(logged.command, Command::Skew { .. }));
-        let is_wrong = |replica: &ReplicaSpec| replica.skew != 0 || replica.drift != 0;
-        let mut changes = VecDeque::new();
-        if has_skew_command || self.scenario.replicas.iter().any(is_wrong) {
-            changes.push_back(PresetChange::new("clocks=right", "clocks that are right"));
-        }
-        let settings = timeline.simulation().settings();
-        changes.extend(PresetChange::of_protocol(settings, self.scenario.replicas.len()));
-        changes.extend(self.guarantee_changes());
-        changes
-    }
-
-    /// Guarantees that the client lacks. A client that joined later has no place in the preset, so it cannot get any.
-    fn guarantee_changes(&self) -> impl Iterator<Item = PresetChange> {
-        let client = self.client.and_then(|client| self.scenario.clients.get(client.index()));
-        let helpful = match self.kind {
-            AnomalyKind::Broken(guarantee) => Some(guarantee),
-            AnomalyKind::StaleRead => Some(SessionGuarantee::ReadYourWrites),
-            AnomalyKind::LostWrite | AnomalyKind::SplitBrain | AnomalyKind::Unavailable => None,
-        };
-        let missing = client.zip(helpful).filter(|(client, guarantee)| !client.policy.promises(*guarantee));
-        missing.into_iter().map(|(client, guarantee)| {
-            let (client, guarantee) = (&client.name, guarantee.name());
-            let rules = format!("clients.{client}");
-            let description = format!(
-                "{} promised to {client}, who waits for a replica that has caught up",
-                guarantee.replace('_', " ")
-            );
-            let set = vec![format!("{rules}.guarantees=[{guarantee}]"), format!("{rules}.when_unable=wait")];
-            PresetChange { set, description }
-        })
-    }
-}
-
-/// A read of this replica that would be stale now, and the operation that it would be.
-fn stale_read_here(
-    here: &SimulationFork,
-    node: NodeId,
-    key: KeyId,
-) -> Option<(ClientOperation, OperationId)> {
-    let simulation = &here.simulation;
-    simulation.is_owner(node, key).then_some(())?;
-    let clients = simulation.clients().iter().enumerate();
-    let clients = clients.map(|(index, client)| (client.node != node, ClientId::at(index)));
-    let (_, client) =
-        clients.filter(|(_, id)| simulation.has_client(*id) && !simulation.is_waiting(*id)).min()?;
-    let (action, node) = (KeyOperation::Read, Some(node));
-    let read = ClientOperation { client, node, key, action, level: None, wait: None };
-    let (mut copy, op) = (here.clone(), simulation.next_op());
-    let until = simulation.position().at + TIME_LIMIT;
-    copy.apply(&Command::Submit(read.clone())).then_some(())?;
-    while copy.ledger.answered(op).is_none() && copy.step(until) {}
-    copy.ledger.answered(op)?.staleness.as_ref()?;
-    Some((read, op))
-}
-
 /// The run with one change.
 #[derive(Debug)]
 pub(super) struct ChangedReplay {
     pub(super) change: PresetChange,
-    copy: SimulationFork,
-    next_command: usize,
-    steps: u64,
-    /// The operation of the anomaly, as this run numbers it.
-    op: Option<OperationId>,
-    has_succeeded: bool,
-    /// The write of that operation.
-    write: Option<WriteId>,
-    until: SimTime,
+    replay: CommandReplay,
+    /// The operations of the target that have ended in this run. The history may forget them before the run ends.
+    ended: Vec<Option<RunOperation>>,
 }
 
 impl ChangedReplay {
     /// `None` if the preset refuses the change.
-    pub(super) fn new(target: &TargetAnomaly, change: PresetChange) -> Option<Self> {
+    pub(super) fn new(target: &PreventionTarget, change: PresetChange) -> Option<Self> {
         let scenario = target.scenario.with_changes(&change.set).ok()?;
-        let copy = SimulationFork::from_the_beginning(Arc::new(scenario), target.seed);
-        let until = target.at.at + TIME_LIMIT;
-        // An operation of the workload has the same number in every run; that of a command is found when it is given.
-        let op = target.op.filter(|_| !target.log.iter().any(|logged| target.is_submitted_by(logged)));
-        let (next_command, steps, has_succeeded, write) = (0, 0, false, None);
-        Some(Self { change, copy, next_command, steps, op, has_succeeded, write, until })
+        let replay = CommandReplay::new(Timeline::new(Arc::new(scenario), target.seed));
+        Some(Self { change, replay, ended: vec![None; target.operations.len()] })
     }
 
     /// Ready with the result, or with `None` if the run is too long to tell.
-    pub(super) fn advance(&mut self, target: &TargetAnomaly, left: &mut u64) -> Poll<Option<ChangeResult>> {
+    pub(super) fn advance(
+        &mut self,
+        target: &PreventionTarget,
+        left: &mut u64,
+    ) -> Poll<Option<ChangeResult>> {
+        while let Some(timed) = target.commands.get(self.replay.repeated().len()) {
+            let before = self.replay.run.position().step;
+            if before > MAX_STEPS {
+                return Poll::Ready(None);
+            } else if *left == 0 {
+                return Poll::Pending;
+            }
+            let command = self.change.applied_to(&timed.original.command, &target.scenario);
+            let mut steps = usize::try_from(MAX_STEPS.min(*left)).unwrap_or(usize::MAX);
+            // Without a limit of time, only the steps can run out. Then the next round goes on.
+            let _ = self.replay.repeat((timed, command), SimTime(u64::MAX), &mut steps);
+            *left = left.saturating_sub(self.replay.run.position().step.saturating_sub(before).max(1));
+        }
+        let ops: Vec<_> =
+            target.operations.iter().map(|operation| self.own_id(operation.op, target)).collect();
+        let moment = self.moment_of(target);
         while *left > 0 {
             *left -= 1;
-            self.steps += 1;
-            if self.steps > MAX_STEPS {
+            if self.replay.run.position().step > MAX_STEPS || !self.record_answers(&ops) {
                 return Poll::Ready(None);
             }
-            if let Some(logged) = target.log.get(self.next_command) {
-                if !self.step(logged.at.at) {
-                    self.copy.simulation.advance_clock(logged.at.at);
-                    self.next_command += 1;
-                    self.apply(logged, target);
-                }
-            } else if self.is_decided(target) || !self.step(self.until) {
+            let is_answered = ops.iter().zip(&self.ended).all(|(op, ended)| op.is_none() || ended.is_some());
+            if is_answered && self.is_decided(target, moment)
+                || !self.replay.run.step_within(moment + TIME_LIMIT)
+            {
                 return Poll::Ready(self.judge(target));
             }
         }
         Poll::Pending
     }
 
-    fn step(&mut self, limit: SimTime) -> bool {
-        let stepped = self.copy.step(limit);
-        self.record_answer();
-        stepped
+    /// The id that an operation of the line has in this run; `None` if the run refused its command.
+    fn own_id(&self, op: OperationId, target: &PreventionTarget) -> Option<OperationId> {
+        let submits = |logged: &&LoggedCommand| matches!(logged.command, Command::Submit(_));
+        let gave_it = |it: &&RepeatedCommand| it.timed.original.op == op && submits(&&it.timed.original);
+        if let Some(repeated) = self.replay.repeated().iter().find(gave_it) {
+            return if let RepeatResult::Applied(op) = repeated.result { Some(op) } else { None };
+        }
+        // The workload submits the same operations in every run, but those of commands fall between them elsewhere.
+        let earlier = target.log().filter(submits).filter(|logged| logged.op < op);
+        let in_workload = earlier.fold(op, |op, _| OperationId(op.0 - 1));
+        let commands = self.replay.run.log().iter().filter(submits);
+        Some(
+            commands.fold(in_workload, |op, logged| if logged.op <= op { OperationId(op.0 + 1) } else { op }),
+        )
     }
 
-    /// A command that this run refuses has no effect in it.
-    fn apply(&mut self, logged: &LoggedCommand, target: &TargetAnomaly) {
-        if target.is_submitted_by(logged) {
-            self.op = Some(self.copy.simulation.next_op());
-        }
-        if let Some(command) = self.change.applied_to(&logged.command) {
-            self.copy.apply(&command);
-            self.record_answer();
-        }
+    /// The time of the target in this run: as long after the last command as on the line.
+    fn moment_of(&self, target: &PreventionTarget) -> SimTime {
+        let last = self.replay.repeated().last();
+        last.map_or(target.at.at, |last| last.done.at + target.at.at.since(last.timed.original.at.at))
     }
 
-    fn record_answer(&mut self) {
-        for fact in &self.copy.facts {
-            if let EventKind::Answered { op, outcome } = &fact.kind
-                && Some(*op) == self.op
-            {
-                self.has_succeeded = outcome.is_ok();
-                if let OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } = outcome {
-                    self.write = Some(*write);
-                }
-            }
+    /// Returns false if the history has forgotten one of the operations too early.
+    fn record_answers(&mut self, ops: &[Option<OperationId>]) -> bool {
+        let run = &self.replay.run;
+        for (op, ended) in ops.iter().zip(&mut self.ended).filter(|(_, ended)| ended.is_none()) {
+            let Some(op) = op.filter(|op| *op < run.simulation().next_op()) else { continue };
+            let Some(operation) = run.history().operation(op) else { return false };
+            *ended = operation.answer.is_some().then(|| operation.clone());
         }
+        true
     }
 
     /// True if more steps cannot change the result.
-    fn is_decided(&self, target: &TargetAnomaly) -> bool {
-        let SimulationFork { ledger, simulation, .. } = &self.copy;
-        let may_be_lost = || {
-            let is_on_its_way = |write| ledger.is_only_on_its_way(target.key, write, simulation);
-            self.write.is_some_and(is_on_its_way)
-                || simulation.position().at < target.at.at
-                || !simulation.settled()
-        };
-        let is_late = matches!(target.kind, AnomalyKind::LostWrite | AnomalyKind::SplitBrain);
-        self.op.is_none_or(|op| ledger.answered(op).is_some()) && !(is_late && may_be_lost())
+    fn is_decided(&self, target: &PreventionTarget, moment: SimTime) -> bool {
+        let run = &self.replay.run;
+        match target.kind {
+            TargetKind::Anomaly(AnomalyKind::LostWrite | AnomalyKind::SplitBrain) => {
+                let write = self.ended.iter().flatten().find_map(RunOperation::write);
+                let is_on_its_way =
+                    |write| run.ledger().is_only_on_its_way(target.key, write, run.simulation());
+                run.position().at >= moment && !write.is_some_and(is_on_its_way) && run.simulation().settled()
+            }
+            TargetKind::Conflict => run.next_at().is_none_or(|next| next > moment),
+            TargetKind::Anomaly(_) | TargetKind::Overwrite => true,
+        }
     }
 
-    fn judge(&self, target: &TargetAnomaly) -> Option<ChangeResult> {
-        if target.op.is_some() && !self.has_succeeded {
+    fn judge(&self, target: &PreventionTarget) -> Option<ChangeResult> {
+        let answer = |index: usize| self.ended[index].as_ref().and_then(|ended| ended.answer.as_ref());
+        let has_failed = |index| !answer(index).is_some_and(OperationOutcome::is_ok);
+        if target.operations.iter().enumerate().any(|(index, it)| it.must_succeed && has_failed(index)) {
             return Some(ChangeResult::Refused);
         }
+        let happens = match target.kind {
+            TargetKind::Anomaly(AnomalyKind::Unavailable) => has_failed(0),
+            TargetKind::Anomaly(kind) => self.has_anomaly(kind)?,
+            TargetKind::Conflict => self.has_conflict(target),
+            // A write without an answer may have happened.
+            TargetKind::Overwrite => answer(1).filter(|it| it.is_ok() || it.is_refusal())?.is_ok(),
+        };
+        let tally = self.replay.run.ledger().tally;
+        let failed = (tally.refused + tally.timed_out).saturating_sub(target.failed);
+        Some(if happens { ChangeResult::Same } else { ChangeResult::Prevented(ChangeCost { failed }) })
+    }
+
+    /// `None` if the anomaly may be among the forgotten ones.
+    fn has_anomaly(&self, kind: AnomalyKind) -> Option<bool> {
+        let operation = self.ended.iter().flatten().next();
         let is_same = |other: &Anomaly| {
-            other.kind == target.kind
-                && match target.kind {
-                    AnomalyKind::LostWrite => other.write == self.write,
+            other.kind == kind
+                && match kind {
+                    AnomalyKind::LostWrite => other.write == operation.and_then(RunOperation::write),
                     AnomalyKind::SplitBrain => true,
-                    _ => other.op == self.op,
+                    _ => other.op == operation.map(|operation| operation.op),
                 }
         };
-        let anomalies = self.copy.ledger.anomalies();
-        if anomalies.iter().any(|other| is_same(other)) {
-            return Some(ChangeResult::Same);
-        }
-        if anomalies.iter().next().is_some_and(|first| first.number > 1) {
-            // The same anomaly may be among the forgotten ones.
-            return None;
-        }
-        let tally = self.copy.ledger.tally;
-        let failed = (tally.refused + tally.timed_out).saturating_sub(target.failed);
-        Some(ChangeResult::Prevented(ChangeCost { failed }))
+        let anomalies = self.replay.run.ledger().anomalies();
+        let happens = anomalies.iter().any(|other| is_same(other));
+        (happens || anomalies.iter().next().is_none_or(|first| first.number == 1)).then_some(happens)
     }
-}
 
-impl TargetAnomaly {
-    fn is_submitted_by(&self, logged: &LoggedCommand) -> bool {
-        Some(logged.op) == self.op && matches!(logged.command, Command::Submit(_))
+    /// A change that ends the conflict sooner, or picks another winner, has not prevented it.
+    fn has_conflict(&self, target: &PreventionTarget) -> bool {
+        let versions: Vec<_> = self.ended.iter().flatten().flat_map(RunOperation::versions).collect();
+        matches!(versions[..], [a, b] if a.relation(b) == CausalOrder::Concurrent)
+            || find_conflicts(&self.replay.run, target.key).iter().any(Option::is_some)
     }
 }

@@ -5,9 +5,9 @@ use std::{sync::Arc, task::Poll};
 
 use crate::{
     action::{Command, WorkloadSwitch},
-    base::{KeyId, NodeId, OperationId, Seed, SimDuration, SimTime, WriteId},
+    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId},
     check::{Anomaly, AnomalyKind, Ledger},
-    lab::Timeline,
+    lab::{Timeline, freshness::conflicts_in},
     scenario::Scenario,
     sim::{EventKind, Fact, Simulation},
 };
@@ -17,6 +17,19 @@ pub enum DiagnosisSubject {
     /// The state of a key at a replica.
     Replica(NodeId, KeyId),
     Anomaly(Arc<Anomaly>),
+    /// A write that replaced another one, which its client had not read.
+    Overwrite(BlindOverwrite),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct BlindOverwrite {
+    pub key: KeyId,
+    /// The operations of the two writes.
+    pub replaced: OperationId,
+    pub replacing: OperationId,
+    /// The client of the second.
+    pub client: ClientId,
+    pub at: RunPosition,
 }
 
 impl DiagnosisSubject {
@@ -30,19 +43,6 @@ impl DiagnosisSubject {
         let in_instant = || log.iter().rev().take_while(|it| it.at.at == now.at).find(|it| concerns_all(it));
         let anomaly = in_step.or_else(in_instant);
         anomaly.map_or(Self::Replica(node, key), |anomaly| Self::Anomaly(Arc::clone(anomaly)))
-    }
-}
-
-/// The operation behind an anomaly. For a lost write it is the operation that wrote it.
-pub(super) fn operation_of(timeline: &Timeline, anomaly: &Anomaly) -> Option<OperationId> {
-    match anomaly.kind {
-        AnomalyKind::SplitBrain => None,
-        AnomalyKind::LostWrite => {
-            let mut operations = timeline.history().operations.iter().rev();
-            let write = Some(anomaly.write?);
-            operations.find(|operation| operation.write() == write).map(|operation| operation.op)
-        }
-        _ => anomaly.op,
     }
 }
 
@@ -97,6 +97,8 @@ const REACHABILITY_INTERVAL: u64 = 64;
 pub(super) enum RepairGoal {
     /// The replica has received these writes.
     Caught(MissingWrites),
+    /// The replica holds the same as `other`, and is in conflict with no replica.
+    ConflictEnded { node: NodeId, other: NodeId, key: KeyId },
     /// All replicas hold the same of every key. `outlier` is a replica with the rarest state.
     Convergence { outlier: NodeId },
 }
@@ -117,7 +119,7 @@ impl RepairGoal {
     pub(super) fn node(&self) -> NodeId {
         match self {
             Self::Caught(missing) => missing.node,
-            Self::Convergence { outlier } => *outlier,
+            Self::ConflictEnded { node, .. } | Self::Convergence { outlier: node } => *node,
         }
     }
 
@@ -130,6 +132,11 @@ impl RepairGoal {
     fn is_reached(&self, copy: &SimulationFork) -> bool {
         match self {
             Self::Caught(missing) => missing.have_arrived(copy),
+            Self::ConflictEnded { node, other, key } => {
+                let digest = |node: &NodeId| copy.simulation.held(*node, *key).digest();
+                digest(node) == digest(other)
+                    && conflicts_in(&copy.simulation, &copy.ledger, *key)[node.index()].is_none()
+            }
             Self::Convergence { .. } => copy.simulation.converged(),
         }
     }
@@ -156,13 +163,17 @@ impl MissingWrites {
             let mut anomalies = ledger.anomalies().iter();
             anomalies.any(|anomaly| anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(*write))
         };
+        let held = simulation.held(self.node, self.key);
+        let conflicts = simulation.settings().conflict_resolution(self.key);
         let has_arrived = |write: &WriteId| match ledger.record(self.key, *write) {
-            Some(record) => record.reflected(self.node).is_some(),
+            // The ledger stops following a write that all replicas had before N was raised.
+            Some(record) => {
+                record.reflected(self.node).is_some() || held.reflects(&record.version, conflicts)
+            }
             // The ledger forgets a write that every replica has, but also one that was lost.
             None => !is_lost(write),
         };
-        ledger.staleness(self.key, simulation.held(self.node, self.key), simulation).is_none()
-            && self.writes.iter().all(has_arrived)
+        ledger.staleness(self.key, held, simulation).is_none() && self.writes.iter().all(has_arrived)
     }
 }
 
@@ -198,8 +209,10 @@ impl RepairAttempt {
     /// Ready with the time until the goal was reached, or with `None` if the commands do not help.
     pub(super) fn advance(&mut self, goal: &RepairGoal, left: &mut u64) -> Poll<Option<SimDuration>> {
         loop {
-            let is_change =
-                |fact: &Fact| fact.kind.changes_data() || matches!(fact.kind, EventKind::Purged { .. });
+            let is_change = |fact: &Fact| {
+                fact.kind.changes_data()
+                    || matches!(fact.kind, EventKind::Purged { .. } | EventKind::Rejected { .. })
+            };
             let has_changed = self.steps == 0 || self.copy.facts.iter().any(is_change);
             if has_changed && goal.is_reached(&self.copy) {
                 return Poll::Ready(Some(self.copy.simulation.position().at.since(self.began)));

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use super::repair_attempt::{RepairGoal, SimulationFork};
 use crate::{
-    action::{Command, HealTarget, MessageFault},
+    action::{Command, HealTarget, MessageFault, NodeStatus, PromotionMethod},
     base::{MessageId, NodeId, Probability},
     lab::Timeline,
     net::{LinkChange, LinkSelector},
@@ -36,8 +36,9 @@ pub(super) fn repair_candidates(simulation: &Simulation, goal: &RepairGoal) -> V
         can_repair.then_some(Command::Repair(Some(goal.node()))),
         can_repair.then_some(Command::Repair(None)),
         loses_messages.then_some(Command::SetLink { scope: LinkSelector::All, change: no_loss }),
+        best_successor(simulation).map(|node| Command::Promote(node, PromotionMethod::Hand)),
     ];
-    let [heal, repair, repair_all, stop_loss] = single.each_ref().map(Option::as_slice);
+    let [heal, repair, repair_all, stop_loss, promote] = single.each_ref().map(Option::as_slice);
     let (deliver, recover) = (&*deliveries, &*recoveries);
     let mut candidates = vec![Vec::new()];
     for commands in [deliver, heal, recover, repair, stop_loss] {
@@ -53,6 +54,8 @@ pub(super) fn repair_candidates(simulation: &Simulation, goal: &RepairGoal) -> V
         &[heal, recover, stop_loss, repair],
         &[deliver, heal, recover, stop_loss, repair],
         &[deliver, heal, recover, stop_loss, repair_all],
+        &[promote],
+        &[heal, promote],
     ] {
         let all = parts.concat();
         if !candidates.contains(&all) {
@@ -60,6 +63,14 @@ pub(super) fn repair_candidates(simulation: &Simulation, goal: &RepairGoal) -> V
         }
     }
     candidates.into()
+}
+
+/// The running replica with the longest log, if no primary runs.
+fn best_successor(simulation: &Simulation) -> Option<NodeId> {
+    simulation.primaries().next().is_none().then_some(())?;
+    let replicas = simulation.node_ids().zip(simulation.view().replicas);
+    let running = replicas.filter(|(_, replica)| replica.status == NodeStatus::Up);
+    running.filter_map(|(node, replica)| Some((replica.member?.offset, node))).max().map(|(_, node)| node)
 }
 
 /// The visible state of a run, as far as one message can change it.

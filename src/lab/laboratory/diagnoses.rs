@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::{
     base::{KeyId, NodeId, RunPosition},
     lab::{
-        ClockState, Explanation, Narrator, Timeline,
+        ClockState, Explanation, Narrator, Timeline, ToldRead,
         diagnosis::{DeliveryPreviews, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
     },
 };
@@ -24,6 +24,8 @@ fn moment(timeline: &Timeline) -> Moment {
 pub(super) struct ActiveDiagnoses {
     /// The replica that the user asked about.
     pub(super) replica: Option<NodeId>,
+    /// The told read of the present moment. A question about its replica and its key is about that read.
+    pub(super) told_read: Option<ToldRead>,
     /// Explains that replica, or an anomaly at it.
     subject: Option<(Moment, DiagnosisSubject, Diagnosis)>,
     /// Finds out how all replicas come to agree.
@@ -33,7 +35,12 @@ pub(super) struct ActiveDiagnoses {
 
 impl ActiveDiagnoses {
     fn subject(&self, timeline: &Timeline, focus: KeyId) -> Option<DiagnosisSubject> {
-        self.replica.map(|node| DiagnosisSubject::at(timeline, node, focus))
+        let of_read = self.explained_read(focus).map(|read| read.subject(timeline));
+        of_read.or_else(|| self.replica.map(|node| DiagnosisSubject::at(timeline, node, focus)))
+    }
+
+    fn explained_read(&self, focus: KeyId) -> Option<ToldRead> {
+        self.told_read.filter(|read| Some(read.node) == self.replica && read.key == focus)
     }
 
     /// Works for a slice on the question of the user, then on convergence.
@@ -101,10 +108,15 @@ impl ActiveDiagnoses {
 
     pub(super) fn explanation(&self, timeline: &Timeline, focus: KeyId) -> Explanation {
         let narrator = Narrator { timeline };
+        let explain =
+            |subject: &DiagnosisSubject, findings: &DiagnosisResult| match self.explained_read(focus) {
+                Some(read) => narrator.read_explanation(&read, subject, findings),
+                None => narrator.explanation(subject, findings),
+            };
         match (&self.subject, self.subject(timeline, focus)) {
-            (Some((_, subject, diagnosis)), _) => narrator.explanation(subject, diagnosis.findings()),
+            (Some((_, subject, diagnosis)), _) => explain(subject, diagnosis.findings()),
             (None, Some(subject)) => {
-                let mut explanation = narrator.explanation(&subject, &DiagnosisResult::default());
+                let mut explanation = explain(&subject, &DiagnosisResult::default());
                 explanation.lines.push("Press Space to pause. Then I try what would help.".into());
                 explanation
             }

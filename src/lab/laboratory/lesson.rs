@@ -266,7 +266,7 @@ impl Laboratory {
 
     /// A sentence may be true only at its own moment. It disappears when time or the script goes on, or when the user
     /// does more than read. A question stays until its answer, also if the user gives commands.
-    fn still_says(&self, said: &LessonPrompt) -> bool {
+    pub(super) fn still_says(&self, said: &LessonPrompt) -> bool {
         let (here, said_at) = (self.timeline.position(), self.said_at);
         if here.at != said_at.at {
             return false;

@@ -6,8 +6,8 @@ use serde::Deserialize;
 
 use crate::{
     action::{
-        self, ClusterSettings, ConsistencyLevel, DisconnectedReads, MonitorRules, NonPrimaryWrites,
-        PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern, ReadPreference, ReplicaSet,
+        self, ClusterSettings, ConsistencyLevel, DisconnectedReads, Durability, FailoverMode, MonitorRules,
+        NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern, ReadPreference, ReplicaSet,
     },
     base::{NodeId, SimDuration},
     scenario::{
@@ -151,16 +151,57 @@ impl ProtocolConfig for PrimaryConfig {
         Some(("under a primary nothing is concurrent", help))
     }
 
-    fn changes(now: &ClusterSettings, _replicas: usize, inside: &str) -> Option<Vec<PresetChange>> {
+    fn changes(now: &ClusterSettings, replicas: usize, inside: &str) -> Option<Vec<PresetChange>> {
         let policy = now.primary().filter(|policy| policy.regions.is_none())?;
+        let change = |set: &str, words: &str| PresetChange::new(format!("{inside}.{set}"), words);
+        let replicas_answer = policy.reads_from == ReadPreference::Any;
+        let all = format!("acks={}", replicas - 1);
         let changes = [
             (true, "acks=majority", "writes acknowledged by a majority"),
+            (replicas > 2, &all, "writes acknowledged by every replica"),
             (policy.min_replicas == 0, "min_replicas=1", "writes only while a replica follows"),
-            (policy.reads_from == ReadPreference::Any, "reads_from=primary", "reads from the primary only"),
+            (replicas_answer, "reads_from=primary", "reads from the primary only"),
+            (
+                replicas_answer && policy.cut_off == DisconnectedReads::Answer,
+                "cut_off=refuse",
+                "no reads from a replica without a primary",
+            ),
+            (policy.durability != Durability::Journal, "durability=journal", "a journal on disk"),
+            (policy.sync_delay > SimDuration::ZERO, "sync_delay=0s", "a full copy without delay"),
         ];
         let differs = changes.into_iter().filter(|(differs, ..)| *differs);
-        Some(differs.map(|(_, set, words)| PresetChange::new(format!("{inside}.{set}"), words)).collect())
+        let mut changes: Vec<PresetChange> = differs.map(|(_, set, words)| change(set, words)).collect();
+        // One late acknowledgement must not stop the writes.
+        let lag = SimDuration(policy.ack_every.0.saturating_mul(2));
+        if policy.min_replicas > 0 && lag < policy.max_lag {
+            let lag = duration_text(lag);
+            changes
+                .push(change(&format!("max_lag={lag}"), &format!("no writes after {lag} without a replica")));
+        }
+        changes.extend(failover_changes(&policy.failover).iter().map(|(set, words)| change(set, words)));
+        Some(changes)
     }
+}
+
+/// An earlier and a later failover, each as a setting and in words.
+fn failover_changes(mode: &FailoverMode) -> Vec<(String, String)> {
+    const EARLY: SimDuration = SimDuration::secs(1);
+    let (path, present) = match mode {
+        FailoverMode::Manual => {
+            return vec![("failover={after: 1s}".into(), "monitors that fail over after 1s".into())];
+        }
+        FailoverMode::Monitors(monitors) => ("failover.after=TIME", monitors.down_after),
+        FailoverMode::Members { timeout } => ("election={timeout: TIME}", *timeout),
+    };
+    let times = [(EARLY < present).then_some(EARLY), Some(SimDuration(present.0.saturating_mul(10)))];
+    let times = times.into_iter().flatten().map(duration_text);
+    times.map(|time| (path.replace("TIME", &time), format!("a failover after {time}"))).collect()
+}
+
+/// As a preset writes it, to the millisecond.
+fn duration_text(span: SimDuration) -> String {
+    let millis = span.0 / 1_000_000;
+    if millis.is_multiple_of(1_000) { format!("{}s", millis / 1_000) } else { format!("{millis}ms") }
 }
 
 impl PrimaryConfig {
@@ -199,12 +240,12 @@ impl PrimaryConfig {
             priorities: self.priorities(resolver, usual.priorities, &at.key("priorities")),
             failover: match (&self.failover, self.election) {
                 (Some(MonitorsOrOff::On(watch)), _) => {
-                    action::FailoverMode::Monitors(watch.monitors(resolver, &at.key("failover")))
+                    FailoverMode::Monitors(watch.monitors(resolver, &at.key("failover")))
                 }
                 (Some(MonitorsOrOff::Off(_)) | None, Some(election)) => {
                     resolver.election(election, &at.key("election"))
                 }
-                (Some(MonitorsOrOff::Off(_)) | None, None) => action::FailoverMode::Manual,
+                (Some(MonitorsOrOff::Off(_)) | None, None) => FailoverMode::Manual,
             },
             pre_vote: self.election.is_none_or(ElectionConfig::has_pre_vote),
             regions: None,

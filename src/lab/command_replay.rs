@@ -1,0 +1,227 @@
+//! Another run receives the commands of the line, in their order. Comparisons and experiments both replay this way, so
+//! the run beside the line shows what the experiment found.
+
+use super::{
+    LoggedCommand, Timeline,
+    command_timing::{ScriptWait, TimedCommand},
+};
+use crate::{
+    action::Command,
+    base::{OperationId, RunPosition, SimTime},
+    scenario::ScriptStep,
+};
+
+#[derive(Debug)]
+pub(super) struct CommandReplay {
+    pub(super) run: Timeline,
+    /// The commands that the run had before it received the first one of the line.
+    own_commands: usize,
+    repeated: Vec<RepeatedCommand>,
+    progress: WaitProgress,
+}
+
+/// How far the waits before the next command have come. The work is done in slices, and no slice repeats it.
+#[derive(Debug, Default)]
+struct WaitProgress {
+    /// Identifies the command: the number of commands before it, and its `next_step`.
+    command: (usize, usize),
+    /// The end of each wait that is over.
+    ends: Vec<RunPosition>,
+    /// The present wait lasts at least until here.
+    reached: RunPosition,
+}
+
+#[derive(Debug)]
+pub(super) struct RepeatedCommand {
+    pub(super) timed: TimedCommand,
+    /// The positions of the other run before and after it.
+    at: RunPosition,
+    pub(super) done: RunPosition,
+    pub(super) result: RepeatResult,
+}
+
+#[derive(Debug)]
+pub(super) enum RepeatResult {
+    /// With the id of its operation, if it submitted one.
+    Applied(OperationId),
+    /// It would have undone the difference.
+    Skipped,
+    Refused(String),
+}
+
+/// Why the other run has not received a command yet.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum ReplayDelay {
+    /// The command waits until this time at the latest.
+    Until(SimTime),
+    OutOfSteps,
+}
+
+impl RepeatedCommand {
+    fn is_applied(&self) -> bool {
+        matches!(self.result, RepeatResult::Applied(_))
+    }
+}
+
+impl CommandReplay {
+    pub(super) fn new(run: Timeline) -> Self {
+        Self { own_commands: run.log().len(), run, repeated: Vec::new(), progress: WaitProgress::default() }
+    }
+
+    pub(super) fn repeated(&self) -> &[RepeatedCommand] {
+        &self.repeated
+    }
+
+    /// Takes back the commands that are not in `log`, and those that the other run received after `now`.
+    pub(super) fn retain(&mut self, log: &[LoggedCommand], now: SimTime) {
+        let pairs = self.repeated.iter().zip(log);
+        let same = pairs.take_while(|(it, logged)| it.timed.original == **logged && it.at.at <= now).count();
+        if let Some(first) = self.repeated[same..].iter().find(|repeated| repeated.is_applied()) {
+            self.run.seek(first.at);
+            self.run.truncate_future();
+        }
+        if same < self.repeated.len() {
+            self.progress = WaitProgress::default();
+        }
+        self.repeated.truncate(same);
+    }
+
+    /// Gives `command` in place of the next command of the line, if its moment comes by `limit`.
+    pub(super) fn repeat(
+        &mut self,
+        (timed, command): (&TimedCommand, Option<Command>),
+        limit: SimTime,
+        steps: &mut usize,
+    ) -> Result<(), ReplayDelay> {
+        let beginning = RunPosition { step: self.own_commands as u64, at: SimTime::ZERO };
+        let previous = self.repeated.last().map_or(beginning, |last| last.done);
+        let ready = self.perform_waits(timed, previous, limit, steps)?;
+        let is_after_answer = matches!(timed.waits.first(), Some(ScriptWait::Answer(_)));
+        let since = if is_after_answer { self.progress.ends[0] } else { previous };
+        let due = timed.not_before.max(since.at + timed.gap).max(ready.at);
+        if due > limit {
+            return Err(ReplayDelay::Until(due));
+        }
+        let is_there = if due == timed.original.at.at {
+            self.advance_to(timed.original.at, self.repeated.len(), steps)
+                && (self.run.position() >= ready || self.run.seek_within(ready, steps))
+        } else if due == ready.at {
+            self.run.seek_within(ready, steps)
+        } else {
+            self.run.seek_time_within(due, steps)
+        };
+        if !is_there {
+            return Err(ReplayDelay::OutOfSteps);
+        }
+        if let Some(client) = timed.awaited_client() {
+            let mut all = usize::MAX;
+            self.wait(&ScriptWait::Answer(client), (due, limit), &mut all)?;
+        }
+        let at = self.run.position();
+        let result = command.map_or(RepeatResult::Skipped, |command| self.apply(command, &timed.original));
+        self.repeated.push(RepeatedCommand { timed: timed.clone(), at, done: self.run.position(), result });
+        Ok(())
+    }
+
+    /// Returns the position after the last wait of a command. The first one begins at `previous`.
+    fn perform_waits(
+        &mut self,
+        timed: &TimedCommand,
+        previous: RunPosition,
+        limit: SimTime,
+        steps: &mut usize,
+    ) -> Result<RunPosition, ReplayDelay> {
+        let command = (self.repeated.len(), timed.next_step);
+        if self.progress.command != command {
+            self.progress = WaitProgress { command, ends: Vec::new(), reached: previous };
+        }
+        loop {
+            let since = self.progress.ends.last().copied().unwrap_or(previous);
+            let Some(wait) = timed.waits.get(self.progress.ends.len()) else { return Ok(since) };
+            if self.progress.reached.at > limit {
+                return Err(ReplayDelay::Until(self.progress.reached.at));
+            }
+            self.run.seek(self.progress.reached);
+            let result = self.wait(wait, (since.at, limit), steps);
+            self.progress.reached = self.run.position();
+            result?;
+            self.progress.ends.push(self.run.position());
+        }
+    }
+
+    /// Runs on until a wait that began at `since` is over. An operation without a timeout may never get its answer, so
+    /// that wait has the usual limit of a script.
+    fn wait(
+        &mut self,
+        wait: &ScriptWait,
+        (since, limit): (SimTime, SimTime),
+        steps: &mut usize,
+    ) -> Result<(), ReplayDelay> {
+        let deadline = match wait {
+            ScriptWait::Answer(_) => since + ScriptStep::DEFAULT_TIMEOUT,
+            ScriptWait::Pause(span) | ScriptWait::Until(_, span) => since + *span,
+        };
+        let has_come = |run: &Timeline| match wait {
+            ScriptWait::Answer(client) => !run.simulation().is_waiting(*client),
+            ScriptWait::Pause(_) => false,
+            ScriptWait::Until(condition, _) => run.ledger().meets(condition, run.simulation()),
+        };
+        while self.run.position().at < deadline && !has_come(&self.run) {
+            *steps = steps.checked_sub(1).ok_or(ReplayDelay::OutOfSteps)?;
+            if !self.run.step_within(deadline.min(limit)) {
+                if limit < deadline {
+                    return Err(ReplayDelay::Until(deadline));
+                }
+                self.run.rest_until(deadline);
+            }
+        }
+        Ok(())
+    }
+
+    fn apply(&mut self, command: Command, original: &LoggedCommand) -> RepeatResult {
+        if self.run.is_in_past() {
+            self.run.truncate_future();
+        }
+        let op = self.run.simulation().next_op();
+        match self.run.apply(command, original.cause.clone()) {
+            Ok(()) => RepeatResult::Applied(op),
+            Err(refused) => RepeatResult::Refused(refused.to_string()),
+        }
+    }
+
+    /// Goes to the time of a position that the line reached after `count` commands. Returns true once it is there. If
+    /// both runs have made the same steps before this instant, the other run stops at the same step within it; else it
+    /// performs everything that is due.
+    pub(super) fn advance_to(&mut self, to: RunPosition, count: usize, steps: &mut usize) -> bool {
+        let given = self.run.log().len();
+        // Skipped and refused commands are no steps of the other run.
+        let same_step = (to.step + given as u64).saturating_sub(count as u64);
+        let here = self.run.position();
+        let before = SimTime(to.at.0.saturating_sub(1));
+        if here.at > to.at || (here.at == to.at && here.step > same_step) {
+            self.run.seek_time(before);
+            if to.at == SimTime::ZERO {
+                self.run.seek(RunPosition::default());
+                for _ in 0..self.own_commands {
+                    self.run.step_within(SimTime::ZERO);
+                }
+            }
+        }
+        let mut is_same_run = true;
+        if self.run.position().at < to.at {
+            if !self.run.seek_time_within(before, steps) {
+                return false;
+            }
+            is_same_run = self.run.position().step <= same_step;
+        }
+        // Different runs can reach the same step number by chance, so the commands of this instant come first.
+        while self.run.next_at().is_some_and(|next| next <= to.at)
+            && (self.run.applied_commands() < given
+                || !(is_same_run && self.run.position().step >= same_step))
+        {
+            self.run.step_within(to.at);
+        }
+        self.run.rest_until(to.at);
+        true
+    }
+}

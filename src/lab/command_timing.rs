@@ -1,0 +1,141 @@
+//! When another run gives a command of the line. Answers come at other times there, and a client does one thing at a time.
+//!
+//! ```text
+//! line     write ─ OK ── 120 ms ── read ──── 1 s ──── crash
+//! other    write ───────────────────── OK  read ──── 1 s ──── crash      a script keeps its distances
+//! other    write ───────────────────── OK  read ───── crash              keys keep their times, if they can
+//! ```
+
+use super::{CommandSource, LoggedCommand, Timeline};
+use crate::{
+    action::{Command, Condition},
+    base::{ClientId, SimDuration, SimTime},
+    scenario::{ScriptStep, StepAction, StepTiming},
+};
+
+#[derive(Debug, Clone)]
+pub(super) struct TimedCommand {
+    pub(super) original: LoggedCommand,
+    /// What the script waited for since the command before this one, in order.
+    pub(super) waits: Vec<ScriptWait>,
+    /// The least time after the command before it, or after the answer if the first wait is for one. It includes the
+    /// time that the user let pass between two sentences.
+    pub(super) gap: SimDuration,
+    pub(super) not_before: SimTime,
+    /// The first step of the script that no command up to this one came from.
+    pub(super) next_step: usize,
+}
+
+#[derive(Debug, Clone)]
+pub(super) enum ScriptWait {
+    /// The answer to this client.
+    Answer(ClientId),
+    Pause(SimDuration),
+    /// A condition, with the limit of the wait.
+    Until(Condition, SimDuration),
+}
+
+impl TimedCommand {
+    /// The timing of a command that comes after `previous` on `line`.
+    pub(super) fn new(line: &Timeline, logged: &LoggedCommand, previous: Option<&Self>) -> Self {
+        let next_step = previous.map_or(0, |previous| previous.next_step);
+        let (original, not_before) = (logged.clone(), logged.at.at);
+        let fixed = Self { original, waits: Vec::new(), gap: SimDuration::ZERO, not_before, next_step };
+        let script = &line.simulation().scenario().script;
+        let Some(index) = script[next_step..].iter().position(|step| has_given(step, logged)) else {
+            return fixed;
+        };
+        let (before, steps) = (script[..next_step].last(), &script[next_step..=next_step + index]);
+        let mut timed = Self { next_step: next_step + index + 1, ..fixed };
+        if matches!(steps[index].timing, StepTiming::AtPosition(_)) {
+            return timed;
+        }
+        let previous = previous.map(|previous| &previous.original);
+        let mut since = previous.map_or(SimTime::ZERO, |previous| previous.at.at);
+        // A command of the user may have come in the middle of the waits.
+        if previous.is_none_or(|previous| before.is_some_and(|step| has_given(step, previous))) {
+            let is_read = before.is_some_and(|step| matches!(step.action, StepAction::Read { .. }));
+            let read = previous.filter(|_| is_read).and_then(|read| line.history().operation(read.op));
+            if let Some(read) = read
+                && let Some(returned) = read.returned.filter(|returned| returned.at.step <= logged.at.step)
+            {
+                since = returned.at.at;
+                timed.waits.push(ScriptWait::Answer(read.client));
+            }
+            timed.waits.extend(waits_for_conditions(steps));
+        }
+        if !matches!(steps[index].timing, StepTiming::At(time) if time == logged.at.at) {
+            let gap = logged.at.at.since(since);
+            // The time that the script waited for the client is no part of the gap.
+            let paused = paused_time(steps).filter(|paused| *paused < gap && follows_answer(line, logged));
+            (timed.gap, timed.not_before) = (paused.unwrap_or(gap), SimTime::ZERO);
+        }
+        timed
+    }
+
+    /// The client that must have its answer first. An operation that overlapped another on the line may do so again.
+    pub(super) fn awaited_client(&self) -> Option<ClientId> {
+        let Command::Submit(operation) = &self.original.command else { return None };
+        (!self.original.overlaps).then_some(operation.client)
+    }
+}
+
+fn has_given(step: &ScriptStep, logged: &LoggedCommand) -> bool {
+    let (StepAction::Do(command) | StepAction::Read { command, .. }) = &step.action else { return false };
+    logged.cause == CommandSource::Script(step.line) && *command == logged.command
+}
+
+/// The conditions that these steps wait for, with the pauses around them. Without a condition the gap says it all.
+fn waits_for_conditions(steps: &[ScriptStep]) -> Vec<ScriptWait> {
+    let mut waits = Vec::new();
+    for step in steps {
+        waits.extend(match &step.timing {
+            StepTiming::After(span) => Some(ScriptWait::Pause(*span)),
+            StepTiming::When(condition, limit) => Some(ScriptWait::Until(condition.clone(), *limit)),
+            _ => None,
+        });
+        waits.extend(match &step.action {
+            StepAction::Pause(span) => Some(ScriptWait::Pause(*span)),
+            StepAction::Until(condition, limit) => Some(ScriptWait::Until(condition.clone(), *limit)),
+            _ => None,
+        });
+    }
+    // The other run looks at a condition only after its events, so it would miss a time. The gap has that time.
+    waits.retain(|wait| !matches!(wait, ScriptWait::Until(condition, _) if waits_for_time(condition)));
+    if waits.iter().any(|wait| matches!(wait, ScriptWait::Until(..))) { waits } else { Vec::new() }
+}
+
+/// The time that these steps let pass; `None` if one of them waits for a condition or a moment.
+fn paused_time(steps: &[ScriptStep]) -> Option<SimDuration> {
+    let end = steps.iter().try_fold(SimTime::ZERO, |time, step| {
+        let before = match step.timing {
+            StepTiming::Next => SimDuration::ZERO,
+            StepTiming::After(span) => span,
+            _ => return None,
+        };
+        match step.action {
+            StepAction::Until(..) => None,
+            StepAction::Pause(span) => Some(time + before + span),
+            _ => Some(time + before),
+        }
+    })?;
+    Some(end.since(SimTime::ZERO))
+}
+
+/// True if the command is an operation that began at the instant of its client's last answer.
+fn follows_answer(line: &Timeline, logged: &LoggedCommand) -> bool {
+    let Command::Submit(operation) = &logged.command else { return false };
+    let mut earlier = line.history().operations.iter().rev().filter(|other| other.op < logged.op);
+    let last = earlier.find(|other| other.client == operation.client);
+    last.and_then(|last| last.returned).is_some_and(|returned| returned.at.at == logged.at.at)
+}
+
+/// True if the condition can come true just because time passes.
+pub(super) fn waits_for_time(condition: &Condition) -> bool {
+    match condition {
+        Condition::Elapsed(_) => true,
+        Condition::Not(inner) => waits_for_time(inner),
+        Condition::All(parts) | Condition::Any(parts) => parts.iter().any(waits_for_time),
+        _ => false,
+    }
+}

@@ -1,0 +1,122 @@
+//! Changes of the preset that might have prevented something. The protocol names its settings; the run shows which clocks,
+//! promotions and clients are worth a try.
+
+use std::collections::VecDeque;
+
+use super::target::{PreventionTarget, TargetKind};
+use crate::{
+    action::{ClientChange, Command, NodeFault, SessionGuarantee},
+    base::NodeId,
+    check::AnomalyKind,
+    lab::Timeline,
+    protocol::primary::{PromotionCause, ReplicationEvent},
+    scenario::{PresetChange, ReplicaSpec},
+    sentences::guarantee_text,
+    sim::{EventKind, Fact},
+};
+
+/// The likeliest first.
+pub(super) fn change_candidates(target: &PreventionTarget, timeline: &Timeline) -> VecDeque<PresetChange> {
+    if target.kind == TargetKind::Overwrite {
+        return conditional_writes(target).into_iter().collect();
+    }
+    let scenario = &target.scenario;
+    let mut changes = Vec::new();
+    if target.kind == TargetKind::Anomaly(AnomalyKind::Unavailable)
+        && scenario.settings.leaderless().is_some()
+    {
+        changes.push(PresetChange::new("levels=one", "reads and writes at ONE"));
+    }
+    let has_skew_command = target.log().any(|logged| matches!(logged.command, Command::Skew { .. }));
+    let is_wrong = |replica: &ReplicaSpec| replica.skew != 0 || replica.drift != 0;
+    if has_skew_command || scenario.replicas.iter().any(is_wrong) {
+        changes.push(PresetChange::new("clocks=right", "clocks that are right"));
+    }
+    // Commands may have changed the settings: one may have come too late, another may have done the harm.
+    for settings in [timeline.simulation().settings(), &scenario.settings] {
+        changes.extend(PresetChange::of_protocol(settings, scenario.replicas.len()));
+    }
+    if scenario.settings.primary().is_some_and(|policy| policy.regions.is_none()) {
+        changes.extend(excluded_successors(target, timeline));
+        changes.extend(better_promotions(target, timeline));
+    }
+    changes.extend(missing_guarantee(target));
+    let mut distinct = VecDeque::new();
+    for change in changes {
+        let change = change.overriding(target.log().map(|logged| &logged.command));
+        if !distinct.contains(&change) {
+            distinct.push_back(change);
+        }
+    }
+    distinct
+}
+
+fn conditional_writes(target: &PreventionTarget) -> Option<PresetChange> {
+    let client = &target.scenario.client(target.client?)?.name;
+    let description = format!("`if_version: last` on the writes of {client}");
+    let change = PresetChange::new(format!("if_version.{client}=last"), description);
+    target.scenario.settings.protocol.has_conditional_writes().then_some(change)
+}
+
+/// A priority of 0 for each replica that monitors or members chose as the primary.
+fn excluded_successors(target: &PreventionTarget, timeline: &Timeline) -> Vec<PresetChange> {
+    let exclude = |fact: &Fact| {
+        let EventKind::Replication { node, news: ReplicationEvent::BecamePrimary { how, .. } } = fact.kind
+        else {
+            return None;
+        };
+        let name = &target.scenario.replicas[node.index()].name;
+        let set = format!("cluster.replication.primary.priorities.{name}=0");
+        matches!(how, PromotionCause::FailedOver | PromotionCause::Elected)
+            .then(|| PresetChange::new(set, format!("no failover to {name}")))
+    };
+    timeline.journal().facts().take_while(|fact| fact.at <= target.at).filter_map(exclude).collect()
+}
+
+/// For a promotion of a replica without the write, or a restart of its primary: the promotion of a replica with it.
+fn better_promotions(target: &PreventionTarget, timeline: &Timeline) -> Vec<PresetChange> {
+    let stored = |fact: &Fact| match fact.kind {
+        EventKind::Stored { node, write, .. } if Some(write) == target.write => Some((node, fact.at.step)),
+        _ => None,
+    };
+    let holders: Vec<(NodeId, u64)> = timeline.journal().facts().filter_map(stored).collect();
+    let Some((primary, _)) = holders.first() else { return Vec::new() };
+    let name = |node: NodeId| &target.scenario.replicas[node.index()].name;
+    let mut changes = Vec::new();
+    for logged in target.log() {
+        let holders = || holders.iter().filter(|(_, step)| *step <= logged.at.step).map(|(node, _)| *node);
+        let (node, verb) = match logged.command {
+            Command::Promote(node, _) if holders().all(|holder| holder != node) => (node, "promoting"),
+            Command::Fault(NodeFault::Restart, node) if node == *primary => (node, "restarting"),
+            _ => continue,
+        };
+        let Some(better) = holders().find(|holder| holder != primary) else { continue };
+        let (old, new) = (name(node), name(better));
+        let description = format!("promoting {new}, which had the write, instead of {verb} {old}");
+        changes.push(PresetChange::new(format!("promote_instead_of.{old}={new}"), description));
+    }
+    changes
+}
+
+/// A guarantee that the client lacks. A client that joined later has no place in the preset, so it cannot get any; a
+/// command that changes its guarantees would undo the change.
+fn missing_guarantee(target: &PreventionTarget) -> Option<PresetChange> {
+    let guarantee = match target.kind {
+        TargetKind::Anomaly(AnomalyKind::Broken(guarantee)) => guarantee,
+        TargetKind::Anomaly(AnomalyKind::StaleRead) => SessionGuarantee::ReadYourWrites,
+        _ => return None,
+    };
+    let client =
+        target.scenario.client(target.client?).filter(|client| !client.policy.promises(guarantee))?;
+    let undoes = |change: &ClientChange| change.guarantees.is_some() || change.when_unable.is_some();
+    let is_undone = target.log().any(|logged| {
+        matches!(&logged.command, Command::SetClient { client, change } if Some(*client) == target.client && undoes(change))
+    });
+    let (name, promise) = (&client.name, guarantee_text(guarantee));
+    let description = format!("{promise} promised to {name}, who waits for a replica that has caught up");
+    let set = vec![
+        format!("clients.{name}.guarantees=[{}]", guarantee.name()),
+        format!("clients.{name}.when_unable=wait"),
+    ];
+    (!is_undone).then_some(PresetChange { set, description })
+}

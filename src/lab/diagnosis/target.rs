@@ -1,0 +1,166 @@
+//! The thing that must not happen again in a run with one change: an anomaly, a conflict, or a blind overwrite.
+
+use std::sync::Arc;
+
+use super::repair_attempt::{DiagnosisSubject, SimulationFork};
+use crate::{
+    action::{ClientOperation, Command, KeyOperation},
+    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, Seed, SimDuration, WriteId},
+    check::{Anomaly, AnomalyKind},
+    lab::{CommandSource, LoggedCommand, Timeline, command_timing::TimedCommand, freshness::find_conflicts},
+    scenario::Scenario,
+    sim::OperationOutcome,
+};
+
+/// The time after the anomaly in which an answer must come, or a loss must show.
+pub(super) const TIME_LIMIT: SimDuration = SimDuration::secs(120);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum TargetKind {
+    /// Of one operation; a split brain has none.
+    Anomaly(AnomalyKind),
+    /// Between two writes.
+    Conflict,
+    /// Of the first write by the second.
+    Overwrite,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct TargetOperation {
+    pub(super) op: OperationId,
+    /// True if a change that makes it fail does not count as a prevention.
+    pub(super) must_succeed: bool,
+}
+
+#[derive(Debug)]
+pub(super) struct PreventionTarget {
+    pub(super) kind: TargetKind,
+    pub(super) operations: Vec<TargetOperation>,
+    pub(super) at: RunPosition,
+    pub(super) client: Option<ClientId>,
+    pub(super) key: KeyId,
+    /// The write that was missed or lost.
+    pub(super) write: Option<WriteId>,
+    /// The commands before it.
+    pub(super) commands: Vec<TimedCommand>,
+    /// The operations that had failed by the present moment.
+    pub(super) failed: u64,
+    pub(super) scenario: Arc<Scenario>,
+    pub(super) seed: Seed,
+}
+
+impl PreventionTarget {
+    /// `None` if there is nothing to prevent, or if the beginning of the run is forgotten.
+    pub(super) fn for_subject(
+        timeline: &Timeline,
+        here: &SimulationFork,
+        subject: &DiagnosisSubject,
+    ) -> Option<Self> {
+        if timeline.pruned().is_some() {
+            return None;
+        }
+        let as_on_line = |op| {
+            let answer = timeline.history().operation(op).and_then(|operation| operation.answer.as_ref());
+            TargetOperation { op, must_succeed: answer.is_none_or(OperationOutcome::is_ok) }
+        };
+        match subject {
+            DiagnosisSubject::Anomaly(anomaly) => {
+                let Anomaly { kind, at, client, key, write, .. } = **anomaly;
+                let op = match kind {
+                    AnomalyKind::SplitBrain => None,
+                    AnomalyKind::LostWrite => Some(writing_operation(timeline, write?)?),
+                    _ => Some(anomaly.op?),
+                };
+                let must_succeed = kind != AnomalyKind::Unavailable;
+                let operations = op.into_iter().map(|op| TargetOperation { op, must_succeed }).collect();
+                Some(Self {
+                    client,
+                    write,
+                    ..Self::new(timeline, (TargetKind::Anomaly(kind), operations), key, at)
+                })
+            }
+            DiagnosisSubject::Overwrite(overwrite) => {
+                let replacing = TargetOperation { op: overwrite.replacing, must_succeed: false };
+                let what = (TargetKind::Overwrite, vec![as_on_line(overwrite.replaced), replacing]);
+                Some(Self {
+                    client: Some(overwrite.client),
+                    ..Self::new(timeline, what, overwrite.key, overwrite.at)
+                })
+            }
+            DiagnosisSubject::Replica(node, key) => {
+                let Some(conflict) = find_conflicts(timeline, *key).swap_remove(node.index()) else {
+                    return Self::for_stale_replica(timeline, here, *node, *key);
+                };
+                let writes = [conflict.here.id, conflict.there.id].into_iter();
+                let operations = writes.map(|write| writing_operation(timeline, write).map(as_on_line));
+                let what = (TargetKind::Conflict, operations.collect::<Option<_>>()?);
+                Some(Self::new(timeline, what, *key, timeline.position()))
+            }
+        }
+    }
+
+    fn new(
+        timeline: &Timeline,
+        (kind, operations): (TargetKind, Vec<TargetOperation>),
+        key: KeyId,
+        at: RunPosition,
+    ) -> Self {
+        let mut commands: Vec<TimedCommand> = Vec::new();
+        for logged in timeline.log().iter().take_while(|logged| logged.at.step < at.step) {
+            commands.push(TimedCommand::new(timeline, logged, commands.last()));
+        }
+        let tally = timeline.ledger().tally;
+        let (failed, seed) = (tally.refused + tally.timed_out, timeline.seed());
+        let scenario = Arc::clone(timeline.simulation().scenario());
+        Self { kind, operations, at, client: None, key, write: None, commands, failed, scenario, seed }
+    }
+
+    /// The target is a read that would be stale now.
+    fn for_stale_replica(
+        timeline: &Timeline,
+        here: &SimulationFork,
+        node: NodeId,
+        key: KeyId,
+    ) -> Option<Self> {
+        let (read, op) = stale_read_here(here, node, key)?;
+        let (at, client, cause) = (timeline.position(), Some(read.client), CommandSource::Program);
+        let what =
+            (TargetKind::Anomaly(AnomalyKind::StaleRead), vec![TargetOperation { op, must_succeed: true }]);
+        let mut target = Self { client, ..Self::new(timeline, what, key, at) };
+        let logged = LoggedCommand { at, op, command: Command::Submit(read), cause, overlaps: false };
+        target.commands.push(TimedCommand::new(timeline, &logged, target.commands.last()));
+        Some(target)
+    }
+
+    pub(super) fn log(&self) -> impl Iterator<Item = &LoggedCommand> {
+        self.commands.iter().map(|timed| &timed.original)
+    }
+}
+
+/// The operation that made a write, while the history has it.
+fn writing_operation(timeline: &Timeline, write: WriteId) -> Option<OperationId> {
+    let mut operations = timeline.history().operations.iter().rev();
+    operations.find(|operation| operation.write() == Some(write)).map(|operation| operation.op)
+}
+
+/// A read of this replica that would be stale now, and the operation that it would be.
+fn stale_read_here(
+    here: &SimulationFork,
+    node: NodeId,
+    key: KeyId,
+) -> Option<(ClientOperation, OperationId)> {
+    let simulation = &here.simulation;
+    simulation.is_owner(node, key).then_some(())?;
+    let clients = simulation.clients().iter().enumerate();
+    let clients = clients.map(|(index, client)| (client.node != node, ClientId::at(index)));
+    let (_, client) =
+        clients.filter(|(_, id)| simulation.has_client(*id) && !simulation.is_waiting(*id)).min()?;
+    let (action, node) = (KeyOperation::Read, Some(node));
+    let read = ClientOperation { client, node, key, action, level: None, wait: None };
+    let (mut copy, op) = (here.clone(), simulation.next_op());
+    let until = simulation.position().at + TIME_LIMIT;
+    copy.apply(&Command::Submit(read.clone())).then_some(())?;
+    while copy.ledger.answered(op).is_none() && copy.step(until) {}
+    copy.ledger.answered(op)?.staleness.as_ref()?;
+    Some((read, op))
+}

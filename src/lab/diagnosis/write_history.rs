@@ -1,0 +1,298 @@
+//! The life of one write: who made it, where it showed, who read it, and what ended it. The ledger and the journal forget,
+//! so a copy of the run is replayed from its beginning.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use super::repair_attempt::{BlindOverwrite, DiagnosisSubject, SimulationFork};
+use crate::{
+    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimTime, WriteId},
+    data::Version,
+    lab::Timeline,
+    sentences::{WriteEnding, WriteFinding},
+    sim::{EventKind, Fact, OperationOutcome, Simulation},
+};
+
+#[derive(Debug)]
+pub struct WriteHistory {
+    pub version: Arc<Version>,
+    /// In the order in which they are told.
+    pub findings: Vec<WriteFinding>,
+    /// The subject for experiments: a replica that still misses the write, or the write that replaced it unseen.
+    pub subject: Option<DiagnosisSubject>,
+}
+
+/// The request of an operation.
+#[derive(Debug, Clone, Copy)]
+struct ObservedRequest {
+    op: OperationId,
+    client: ClientId,
+    node: NodeId,
+    at: SimTime,
+    /// Whether its client had read the write before; `None` if it had not read the key at all.
+    has_read: Option<bool>,
+}
+
+/// Follows the facts about the key of one write.
+struct WriteObserver {
+    version: Arc<Version>,
+    open: BTreeMap<OperationId, ObservedRequest>,
+    /// The writes of the key, each with its request and the moment at which a replica accepted it.
+    writes: BTreeMap<WriteId, (Arc<Version>, ObservedRequest, RunPosition)>,
+    /// The clients that have read the key, and whether they ever got this write.
+    readers: BTreeMap<ClientId, bool>,
+    /// The answers to the writes of the key. A replica may accept a write after its client has given up.
+    answers: BTreeMap<OperationId, (OperationOutcome, SimTime)>,
+    /// By replica.
+    holds: Vec<bool>,
+    arrivals: Vec<(NodeId, SimTime)>,
+    first_read: Option<(ClientId, NodeId, SimTime)>,
+    reads: u64,
+    endings: Vec<(WriteEnding, NodeId, RunPosition)>,
+}
+
+impl WriteHistory {
+    /// Up to the playhead; `None` if no such write was made by then, or if the beginning of the run is forgotten.
+    pub fn of(timeline: &Timeline, write: WriteId) -> Option<Self> {
+        if timeline.pruned().is_some() {
+            return None;
+        }
+        let mut version = None;
+        replay(timeline, |copy| {
+            version = find_version(copy, write);
+            version.is_none()
+        });
+        let mut observer = WriteObserver::new(version?, timeline.simulation().node_ids().count());
+        replay(timeline, |copy| {
+            observer.observe_step(copy);
+            true
+        });
+        Some(observer.finish(timeline))
+    }
+}
+
+/// Calls `goes_on` at the beginning and after each step up to the playhead, until it returns false.
+fn replay(timeline: &Timeline, mut goes_on: impl FnMut(&SimulationFork) -> bool) {
+    let scenario = Arc::clone(timeline.simulation().scenario());
+    let mut copy = SimulationFork::from_the_beginning(scenario, timeline.seed());
+    while goes_on(&copy) && copy.simulation.position().step < timeline.position().step {
+        if let Some(logged) = timeline.logged_at(copy.simulation.position().step + 1) {
+            copy.simulation.advance_clock(logged.at.at);
+            copy.apply(&logged.command);
+        } else if !copy.step(timeline.position().at) {
+            break;
+        }
+    }
+}
+
+/// The version of a write that the last step accepted, or of an initial value.
+fn find_version(
+    SimulationFork { simulation, facts, .. }: &SimulationFork,
+    write: WriteId,
+) -> Option<Arc<Version>> {
+    if simulation.position().step == 0 {
+        let copies = simulation.key_ids().flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
+        let mut versions = copies.flat_map(|(node, key)| simulation.held(node, key).all_versions());
+        return versions.find(|version| version.id == write).cloned();
+    }
+    facts.iter().find_map(|fact| match &fact.kind {
+        EventKind::Accepted { version, .. } if version.id == write => Some(Arc::clone(version)),
+        _ => None,
+    })
+}
+
+impl WriteObserver {
+    fn new(version: Arc<Version>, replicas: usize) -> Self {
+        Self {
+            version,
+            open: BTreeMap::new(),
+            writes: BTreeMap::new(),
+            readers: BTreeMap::new(),
+            answers: BTreeMap::new(),
+            holds: vec![false; replicas],
+            arrivals: Vec::new(),
+            first_read: None,
+            reads: 0,
+            endings: Vec::new(),
+        }
+    }
+
+    fn observe_step(&mut self, SimulationFork { simulation, facts, .. }: &SimulationFork) {
+        if simulation.position().step == 0 {
+            self.holds = simulation.node_ids().map(|node| self.is_held(simulation, node)).collect();
+        }
+        for fact in facts {
+            self.observe_operation(fact);
+        }
+        for fact in facts {
+            let Some((node, ending)) = self.possible_ending(&fact.kind, simulation) else { continue };
+            let is_held = self.is_held(simulation, node);
+            let was_held = std::mem::replace(&mut self.holds[node.index()], is_held);
+            let is_rejected = matches!(ending, Some(WriteEnding::LostTo(_)));
+            if is_held && !was_held {
+                self.arrivals.push((node, fact.at.at));
+            } else if !is_held && (was_held || is_rejected) {
+                // A crash is the cause of the loss that follows it in the same step.
+                let mut later = facts.iter().filter_map(|fact| self.possible_ending(&fact.kind, simulation));
+                let ending =
+                    ending.or_else(|| later.find_map(|(other, ending)| ending.filter(|_| other == node)));
+                self.endings.push((ending.unwrap_or(WriteEnding::DiskLost), node, fact.at));
+            }
+        }
+    }
+
+    fn is_held(&self, simulation: &Simulation, node: NodeId) -> bool {
+        simulation.held(node, self.version.key).contains(&self.version)
+    }
+
+    fn observe_operation(&mut self, fact: &Fact) {
+        match &fact.kind {
+            EventKind::Asked { op, client, node, key, .. } if *key == self.version.key => {
+                let has_read = self.readers.get(client).copied();
+                self.open.insert(
+                    *op,
+                    ObservedRequest { op: *op, client: *client, node: *node, at: fact.at.at, has_read },
+                );
+            }
+            EventKind::Redirected { op, to, .. } => {
+                self.open.entry(*op).and_modify(|request| request.node = *to);
+            }
+            EventKind::Accepted { op, node, version } => {
+                let Some(request) = self.open.get(op) else { return };
+                let request = ObservedRequest { node: *node, ..*request };
+                self.writes.insert(version.id, (Arc::clone(version), request, fact.at));
+            }
+            EventKind::Answered { op, outcome: OperationOutcome::Found(found) } => {
+                let Some(request) = self.open.remove(op) else { return };
+                let has_it = found.shows(&self.version);
+                *self.readers.entry(request.client).or_default() |= has_it;
+                if has_it {
+                    self.first_read.get_or_insert((request.client, request.node, fact.at.at));
+                    self.reads += 1;
+                }
+            }
+            EventKind::Answered { op, outcome } if self.open.contains_key(op) => {
+                self.answers.insert(*op, (outcome.clone(), fact.at.at));
+            }
+            _ => {}
+        }
+    }
+
+    /// The replica whose copy the fact may have changed, and the reason if the copy is gone.
+    fn possible_ending(
+        &self,
+        event: &EventKind,
+        simulation: &Simulation,
+    ) -> Option<(NodeId, Option<WriteEnding>)> {
+        let is_ours = |key: &KeyId| *key == self.version.key;
+        let version = |node, write: &WriteId| {
+            let held =
+                simulation.held(node, self.version.key).all_versions().iter().find(|it| it.id == *write);
+            held.or(self.writes.get(write).map(|(version, ..)| version)).cloned()
+        };
+        Some(match event {
+            EventKind::Stored { node, key, write, .. } if is_ours(key) => {
+                (*node, Some(WriteEnding::ReplacedBy(version(*node, write)?)))
+            }
+            EventKind::Rejected { node, write, winner, .. } if *write == self.version.id => {
+                (*node, Some(WriteEnding::LostTo(version(*node, winner)?)))
+            }
+            EventKind::Discarded { node, key, why, .. } if is_ours(key) => {
+                (*node, Some(WriteEnding::Discarded(*why)))
+            }
+            EventKind::Purged { node, key, .. } if is_ours(key) => (*node, Some(WriteEnding::Purged)),
+            EventKind::NodeFault { node, .. } => (*node, None),
+            _ => return None,
+        })
+    }
+
+    fn finish(self, timeline: &Timeline) -> WriteHistory {
+        let own = self.writes.get(&self.version.id).map(|(_, request, accepted)| (*request, *accepted));
+        let is_merged = timeline.simulation().settings().is_crdt(self.version.key);
+        let mut findings = match own {
+            // A counter or a set does not keep its first version apart from the updates.
+            None if is_merged => {
+                return WriteHistory {
+                    version: self.version,
+                    findings: vec![WriteFinding::Initial],
+                    subject: None,
+                };
+            }
+            None => vec![WriteFinding::Initial],
+            Some((ObservedRequest { op, client, node, .. }, accepted)) => vec![
+                WriteFinding::Written { client, node, at: accepted.at },
+                WriteFinding::Answer { client, node, answer: self.answers.get(&op).cloned() },
+            ],
+        };
+        findings.extend((!self.arrivals.is_empty()).then(|| WriteFinding::Stored(self.arrivals.clone())));
+        let read = |(client, node, at)| WriteFinding::Read { client, node, at, later_reads: self.reads - 1 };
+        findings.extend(self.first_read.filter(|_| !is_merged).map(read));
+        findings.extend(self.grouped_endings());
+        let overwrite = own.and_then(|own| self.blind_overwrite(own));
+        findings.extend(overwrite.iter().map(|(finding, _)| finding.clone()));
+        findings.extend(self.present_state(timeline.simulation()));
+        let subject = self.stale_replica(timeline).or(overwrite.and_then(|(_, subject)| subject));
+        WriteHistory { version: self.version, findings, subject }
+    }
+
+    /// One finding for each cause, with each replica once.
+    fn grouped_endings(&self) -> impl Iterator<Item = WriteFinding> {
+        let mut groups: Vec<(WriteEnding, Vec<(NodeId, SimTime)>)> = Vec::new();
+        for (ending, node, at) in &self.endings {
+            match groups.iter_mut().find(|(other, _)| other == ending) {
+                Some((_, places)) if places.iter().any(|(other, _)| other == node) => {}
+                Some((_, places)) => places.push((*node, at.at)),
+                None => groups.push((ending.clone(), vec![(*node, at.at)])),
+            }
+        }
+        groups.into_iter().map(|(ending, places)| WriteFinding::Ended(ending, places))
+    }
+
+    /// The first write that replaced this one, if it came from another client that had not read this one.
+    fn blind_overwrite(
+        &self,
+        (own, accepted): (ObservedRequest, RunPosition),
+    ) -> Option<(WriteFinding, Option<DiagnosisSubject>)> {
+        let (replacing, at) = self.endings.iter().find_map(|(ending, _, at)| match ending {
+            WriteEnding::ReplacedBy(version) => Some((version.id, *at)),
+            _ => None,
+        })?;
+        let (version, other, arrived) = self.writes.get(&replacing)?;
+        (other.client != own.client && other.has_read != Some(true)).then_some(())?;
+        let (client, key) = (other.client, self.version.key);
+        let was_overtaken = other.at < own.at && *arrived > accepted;
+        let finding =
+            WriteFinding::Unseen { client, version: Arc::clone(version), sent: other.at, was_overtaken };
+        let overwrite = BlindOverwrite { key, replaced: own.op, replacing: other.op, client, at };
+        // A condition needs a version that the client has read.
+        Some((finding, other.has_read.map(|_| DiagnosisSubject::Overwrite(overwrite))))
+    }
+
+    fn present_state(&self, simulation: &Simulation) -> Vec<WriteFinding> {
+        let held = |node: NodeId| simulation.held(node, self.version.key);
+        let holders = simulation.node_ids().filter(|node| self.is_held(simulation, *node));
+        let (showing, hiding): (Vec<_>, Vec<_>) = holders.partition(|node| held(*node).shows(&self.version));
+        if showing.is_empty() && hiding.is_empty() {
+            return vec![WriteFinding::HeldNowhere];
+        } else if simulation.settings().is_crdt(self.version.key) {
+            return vec![WriteFinding::Merged(showing)];
+        }
+        let sibling = |node: &NodeId| {
+            let sibling = held(*node).versions().iter().find(|other| other.id != self.version.id)?;
+            Some(WriteFinding::Beside { node: *node, sibling: Arc::clone(sibling) })
+        };
+        let beside = showing.iter().find_map(sibling);
+        let shown = (!showing.is_empty()).then_some(WriteFinding::Shown(showing));
+        let hidden = (!hiding.is_empty()).then_some(WriteFinding::Hidden(hiding));
+        [shown, beside, hidden].into_iter().flatten().collect()
+    }
+
+    /// The first replica that is stale for lack of this write.
+    fn stale_replica(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
+        let (simulation, key) = (timeline.simulation(), self.version.key);
+        let misses = |node: &NodeId| {
+            let staleness = timeline.ledger().staleness(key, simulation.held(*node, key), simulation);
+            staleness.is_some_and(|staleness| staleness.missing.contains(&self.version.id))
+        };
+        simulation.owners(key).find(misses).map(|node| DiagnosisSubject::Replica(node, key))
+    }
+}

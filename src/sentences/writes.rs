@@ -1,0 +1,160 @@
+//! What became of one write, and when.
+
+use std::sync::Arc;
+
+use super::{outcomes::outcome_text, text::brief};
+use crate::{
+    action::OperationKind,
+    base::{ClientId, NodeId, SimTime},
+    check::pluralize,
+    data::Version,
+    protocol::primary::DiscardReason,
+    sim::{DisplayNames, OperationOutcome},
+};
+
+/// A longer list of replicas ends in a number.
+const MAX_LISTED: usize = 3;
+
+/// One thing that happened to a write, or that holds for it now.
+#[derive(Debug, Clone, PartialEq)]
+pub enum WriteFinding {
+    /// The preset gave it.
+    Initial,
+    /// A replica accepted it.
+    Written {
+        client: ClientId,
+        node: NodeId,
+        at: SimTime,
+    },
+    /// `None`: the client still waits.
+    Answer {
+        client: ClientId,
+        node: NodeId,
+        answer: Option<(OperationOutcome, SimTime)>,
+    },
+    Stored(Vec<(NodeId, SimTime)>),
+    /// The first read that returned it.
+    Read {
+        client: ClientId,
+        node: NodeId,
+        at: SimTime,
+        later_reads: u64,
+    },
+    Ended(WriteEnding, Vec<(NodeId, SimTime)>),
+    /// Another client sent the write that replaced it, and had not read it. That write may have been sent first.
+    Unseen {
+        client: ClientId,
+        version: Arc<Version>,
+        sent: SimTime,
+        was_overtaken: bool,
+    },
+    Shown(Vec<NodeId>),
+    Beside {
+        node: NodeId,
+        sibling: Arc<Version>,
+    },
+    /// These replicas keep it behind a winner.
+    Hidden(Vec<NodeId>),
+    /// These replicas have applied it to their counter or set.
+    Merged(Vec<NodeId>),
+    HeldNowhere,
+}
+
+/// Why a replica does not hold a write that it had, or that reached it.
+#[derive(Debug, Clone, PartialEq)]
+pub enum WriteEnding {
+    ReplacedBy(Arc<Version>),
+    /// It arrived, and the replica kept this version.
+    LostTo(Arc<Version>),
+    Discarded(DiscardReason),
+    /// It was a tombstone, and its grace period ended.
+    Purged,
+    DiskLost,
+}
+
+impl WriteFinding {
+    pub fn text(&self, write: &Version, names: &DisplayNames) -> String {
+        let key = names.key(write.key);
+        let nodes = |nodes: &[NodeId]| list_text(nodes.iter().map(|node| names.node(*node).to_owned()));
+        match self {
+            Self::Initial => format!("{} is the initial value of {key}.", version_text(write)),
+            Self::Written { client, node, at } => {
+                let (client, node) = (names.client(*client), names.node(*node));
+                let did = if write.value.is_tombstone() {
+                    format!("deleted {key} ({})", write.id)
+                } else {
+                    format!("wrote {} to {key}", version_text(write))
+                };
+                format!("{client} {did}; {node} accepted it at {at}.")
+            }
+            Self::Answer { client, node, answer } => {
+                let client = names.client(*client);
+                match answer {
+                    None => format!("No answer has reached {client} yet."),
+                    Some((outcome, at)) if outcome.is_ok() => format!("{client} got the OK at {at}."),
+                    Some((outcome, at)) => {
+                        let error = outcome_text(outcome, (names.node(*node), OperationKind::Write), names);
+                        format!("{client} got no OK, but an error at {at}: {}.", error.with_code())
+                    }
+                }
+            }
+            Self::Stored(places) => format!("It reached {}.", places_text(places, names)),
+            Self::Read { client, node, at, later_reads } => {
+                let later = match later_reads {
+                    0 => String::new(),
+                    count => format!("; {} returned it, too", pluralize(*count, "later read")),
+                };
+                format!("{} read it at {} ({at}){later}.", names.client(*client), names.node(*node))
+            }
+            Self::Ended(ending, places) => ending.text(&places_text(places, names)),
+            Self::Unseen { client, version, sent, was_overtaken } => {
+                let (client, other) = (names.client(*client), version_text(version));
+                if *was_overtaken {
+                    format!("{client} had sent {other} earlier, at {sent}, but it arrived later and won.")
+                } else {
+                    format!("{client} sent {other} at {sent}, without having read {}.", write.id)
+                }
+            }
+            Self::Shown(showing) => format!("Now it is visible at {}.", nodes(showing)),
+            Self::Beside { node, sibling } => {
+                format!("{} shows it beside {}, as a sibling.", names.node(*node), version_text(sibling))
+            }
+            Self::Hidden(hiding) => format!("Now it is a hidden loser of a conflict at {}.", nodes(hiding)),
+            Self::Merged(merged) => format!("Now it is merged into {key} at {}.", nodes(merged)),
+            Self::HeldNowhere => "Now no replica holds it.".into(),
+        }
+    }
+}
+
+impl WriteEnding {
+    fn text(&self, places: &str) -> String {
+        match self {
+            Self::ReplacedBy(other) => format!("{} replaced it at {places}.", version_text(other)),
+            Self::LostTo(other) => format!("It lost to {} on arrival at {places}.", version_text(other)),
+            Self::Discarded(DiscardReason::Resynced | DiscardReason::RolledBack) => {
+                format!("{places} discarded it to follow a log without it.")
+            }
+            Self::Discarded(DiscardReason::Crashed) => {
+                format!("{places} lost it in a crash: it was only in memory.")
+            }
+            Self::Purged => format!("{places} forgot the deletion: the grace period was over."),
+            Self::DiskLost => format!("{places} lost it with the disk."),
+        }
+    }
+}
+
+/// `jam (w1)`.
+fn version_text(version: &Version) -> String {
+    format!("{} ({})", brief(&version.value), version.id)
+}
+
+/// `ams (0.10s), lon (0.20s)`.
+fn places_text(places: &[(NodeId, SimTime)], names: &DisplayNames) -> String {
+    list_text(places.iter().map(|(node, at)| format!("{} ({at})", names.node(*node))))
+}
+
+fn list_text(items: impl ExactSizeIterator<Item = String>) -> String {
+    let more = items.len().saturating_sub(MAX_LISTED);
+    let listed = items.take(MAX_LISTED).collect::<Vec<_>>().join(", ");
+    if more == 0 { listed } else { format!("{listed} and {more} more") }
+}

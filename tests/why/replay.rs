@@ -1,0 +1,95 @@
+//! The run beside the line is the run that `laggard run --set` plays: a client does one thing at a time in both.
+
+use std::sync::Arc;
+
+use laggard::{
+    base::{Seed, SimDuration},
+    check::run_history::RunHistory,
+    lab::{ClockState, CompareWith, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction},
+    scenario::{PresetChange, Scenario},
+};
+
+use crate::support::{run_with, scenario, seeds};
+
+fn perform(laboratory: &mut Laboratory, request: LaboratoryRequest) {
+    drop(laboratory.handle(request));
+    drop(laboratory.run_to_completion(1_000, 100_000, |_| {}));
+}
+
+/// The script is over, and the clock stands.
+fn played(scenario: &Arc<Scenario>, seed: Seed, change: &PresetChange) -> Laboratory {
+    let (first_stale_read, clock) = (StaleReadAction::Ignore, ClockState::Stopped);
+    let mut laboratory =
+        Laboratory::new(Arc::clone(scenario), LaboratoryOptions { seed, first_stale_read, clock });
+    perform(&mut laboratory, LaboratoryRequest::Comparison(Some(CompareWith::Change(change.clone()))));
+    for _ in &scenario.script {
+        perform(&mut laboratory, LaboratoryRequest::NextStep);
+        // The other run follows each picture.
+        drop(laboratory.snapshot());
+    }
+    laboratory
+}
+
+/// When each operation began and ended, and its answer.
+fn operations(history: &RunHistory) -> Vec<String> {
+    let times =
+        history.operations.iter().map(|it| (it.invoked.at.at, it.returned.map(|end| end.at.at), &it.answer));
+    times.map(|operation| format!("{operation:?}")).collect()
+}
+
+const TWO_CLIENTS: &str = "
+title: Reads, pauses and faults
+cluster: {replication: {leaderless: {write: quorum, read: quorum}}}
+clients: [{name: ann, at: a}, {name: ben, at: b}]
+data: {x: 0}
+script:
+  - write: {by: ann, key: x, value: 1}
+  - read: {by: ann, key: x, at: c}
+  - write: {by: ben, key: x, value: 2}
+    after: 7ms
+  - pause: 33ms
+  - read: {by: ben, key: x, at: a}
+  - isolate: c
+  - write: {by: ann, key: x, value: 3}
+  - pause: 1013ms
+  - read: {by: ann, key: x, at: c}
+  - at: 9s
+    heal: all
+  - read: {by: ben, key: x, at: c}
+";
+
+#[test]
+fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_times() {
+    // An `until` that ends sooner than on the line is the one thing that the two ways do differently.
+    let github = include_str!("../cases/github-2018.yaml").replace("until: converged", "pause: 20s");
+    let cases = [
+        (include_str!("../cases/replica-cure.yaml"), "cluster.replication.primary.acks=majority"),
+        (&github, "cluster.replication.primary.failover.after=10s"),
+        (TWO_CLIENTS, "levels=all"),
+        (TWO_CLIENTS, "levels=one"),
+        (TWO_CLIENTS, "network.latency=301ms"),
+        (TWO_CLIENTS, "title=The same"),
+    ];
+    for (preset, set) in cases {
+        let (scenario, change) = (scenario(preset), PresetChange::new(set, set));
+        for seed in seeds() {
+            let mut laboratory = played(&scenario, seed, &change);
+            perform(&mut laboratory, LaboratoryRequest::Wait(SimDuration::secs(90)));
+            let beside = laboratory.snapshot().comparison.expect("a comparison");
+            let from_the_beginning = run_with(laboratory.timeline(), &change);
+            assert_eq!(
+                operations(&beside.other.operations),
+                operations(from_the_beginning.history()),
+                "{set}, {seed:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_command_that_still_waits_beside_the_line_is_counted() {
+    let change = PresetChange::new("cluster.replication.primary.acks=majority", "a majority");
+    let mut laboratory = played(&scenario(include_str!("../cases/replica-cure.yaml")), Seed(1), &change);
+    let beside = laboratory.snapshot().comparison.expect("a comparison");
+    assert_eq!((beside.waiting, beside.other.tally.reads), (1, 0));
+}

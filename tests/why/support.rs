@@ -1,0 +1,42 @@
+//! A preset's text in, a finished run under each of twenty seeds out.
+
+use std::sync::Arc;
+
+use laggard::{
+    base::Seed,
+    lab::{
+        self, Timeline,
+        diagnosis::{ChangeResult, DiagnosisResult},
+    },
+    scenario::{PresetChange, Scenario},
+};
+
+pub(crate) fn scenario(preset: &str) -> Arc<Scenario> {
+    let scenario = Scenario::from_text("case.yaml", preset.as_bytes());
+    Arc::new(scenario.unwrap_or_else(|problems| panic!("{problems}")))
+}
+
+pub(crate) fn seeds() -> impl Iterator<Item = Seed> {
+    (1..=20).map(Seed)
+}
+
+pub(crate) fn runs(preset: &str) -> impl Iterator<Item = Timeline> {
+    let scenario = scenario(preset);
+    seeds().map(move |seed| lab::run(&scenario, seed, |_, _| {}).timeline)
+}
+
+/// As `laggard run --set` plays it.
+pub(crate) fn run_with(line: &Timeline, change: &PresetChange) -> Timeline {
+    let changed = line.simulation().scenario().with_changes(&change.set).expect("a change that fits");
+    lab::run(&Arc::new(changed), line.seed(), |_, _| {}).timeline
+}
+
+pub(crate) fn preventions(findings: &DiagnosisResult) -> impl Iterator<Item = &PresetChange> {
+    let prevented = findings.tried.iter().filter(|tried| matches!(tried.result, ChangeResult::Prevented(_)));
+    prevented.map(|tried| &tried.change)
+}
+
+/// The result of the change that ends in this setting.
+pub(crate) fn result_of(findings: &DiagnosisResult, setting: &str) -> Option<ChangeResult> {
+    findings.tried.iter().find(|tried| tried.change.set[0].ends_with(setting)).map(|tried| tried.result)
+}
