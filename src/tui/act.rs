@@ -129,7 +129,7 @@ impl Ui {
             {
                 self.compare(snapshot)
             }
-            Explain => self.toggle_side_panel(SidePanel::Explanation),
+            Explain => self.toggle_explanation(snapshot),
             Inspect => self.toggle_side_panel(SidePanel::Inspector),
             Filter => self.open_filter(),
             Closer | Wider => self.zoom(action, snapshot),

@@ -15,6 +15,7 @@ mod state;
 mod words;
 
 use crate::{
+    base::NodeId,
     check::pluralize,
     lab::{LaboratoryRequest, Snapshot},
     scenario::problem::quoted,
@@ -81,11 +82,13 @@ impl Repl {
             ReplCommand::RunUntil(condition) => self.run_until(condition, &snapshot, say),
             ReplCommand::Set(setting) => self.set_knob(setting, &snapshot, say),
             ReplCommand::Pick(node) => {
-                self.ui.selection.replica = node;
+                self.pick(node, &snapshot);
                 say(&format!("{} is selected", snapshot.replica_name(node)));
             }
             ReplCommand::Why(node) => {
-                self.ui.selection.replica = node.unwrap_or(self.ui.selection.replica);
+                if let Some(node) = node {
+                    self.pick(node, &snapshot);
+                }
                 self.run_action(Action::Explain, "", &snapshot, say);
             }
             ReplCommand::Act(action, arguments) => {
@@ -99,6 +102,12 @@ impl Repl {
             ReplCommand::Unknown(help) => say(&help),
         }
         ReplControl::Continue
+    }
+
+    /// The choice comes after everything that the script has selected so far.
+    fn pick(&mut self, node: NodeId, snapshot: &Snapshot) {
+        self.ui.on_snapshot(snapshot);
+        drop(self.ui.select_replica(node.index()));
     }
 
     fn run_action(&mut self, action: Action, arguments: &str, snapshot: &Snapshot, say: LineOutput<'_>) {

@@ -5,6 +5,7 @@ mod budget;
 mod class;
 mod comparison;
 mod course;
+mod explanations;
 mod fog;
 mod forecasts;
 mod gallery;

@@ -9,6 +9,8 @@
 //! last_frame       positions in the last picture, for the mouse and the arrow keys
 //! fog_mode         fog of war
 //! question_panel   votes of the class
+//! explanation_panel
+//!                  the read that `e` explains, and how far the answer is scrolled
 //! command_plan     commands of a key, with their confirmation
 //! overlay          a list, a prompt or help above the view: filter_list, list_entry, prompt, prompt_parser
 //! list_contents    entries of the lists; also message_list, verdict_list, stop_list, partition_editor, session_editor
@@ -16,6 +18,7 @@
 
 mod command_plan;
 mod effect;
+mod explanation_panel;
 mod filter_list;
 mod fog_mode;
 mod last_frame;
@@ -51,6 +54,7 @@ use super::{history::HistoryViewer, registry::KeymapLayer, views::ViewStates};
 pub(super) use command_plan::{CommandPlan, next_removal, next_write};
 pub use effect::Effect;
 pub(super) use effect::{ActionResult, request_from_key};
+use explanation_panel::ExplanationPanel;
 pub(super) use filter_list::FilterList;
 pub(super) use fog_mode::{FogMode, observer_name};
 pub(super) use last_frame::{LastFrame, SnapshotNeeds};
@@ -88,6 +92,7 @@ pub struct Ui {
     pub(crate) overlay: Overlay,
     pub(crate) partition_editor: PartitionEditor,
     pub(crate) side_panel: SidePanel,
+    pub(crate) explanation: ExplanationPanel,
     /// How far the event list is scrolled back.
     pub(crate) scroll: usize,
     pub(crate) fog: FogMode,
@@ -210,11 +215,19 @@ impl Ui {
 
     /// An open explanation goes on with the new replica.
     pub(crate) fn select_replica(&mut self, index: usize) -> Vec<Effect> {
+        self.explanation.restart();
         let node = NodeId::at(index);
         let has_changed = mem::replace(&mut self.selection.replica, node) != node;
         let explains = has_changed && self.side_panel == SidePanel::Explanation;
         let request = explains.then_some(LaboratoryRequest::Explain(Some(node)));
         request.into_iter().map(Effect::Request).collect()
+    }
+
+    /// Returns false if the last picture showed no explanation, or all of it.
+    pub(crate) fn scroll_explanation(&mut self, by: isize) -> bool {
+        let hidden = self.frame.hidden_explanation_lines;
+        self.explanation.scroll = self.explanation.scroll.min(hidden).saturating_add_signed(by).min(hidden);
+        hidden > 0 && self.side_panel == SidePanel::Explanation
     }
 
     pub(crate) fn scroll_events(&mut self, by: isize, snapshot: &Snapshot) {

@@ -40,6 +40,23 @@ impl Ui {
         vec![Effect::Request(LaboratoryRequest::Explain(about))]
     }
 
+    /// Opens on the read that was just judged or told, wherever it was; else on the selected replica.
+    pub(super) fn toggle_explanation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let mut effects = Vec::new();
+        if self.side_panel != SidePanel::Explanation
+            && let Some(read) = self.explanation.restart()
+        {
+            self.selection.replica = read.node;
+            // The next read or write still comes from the same client.
+            self.selection.keep_client(self.selection.client);
+            effects.extend(
+                (read.key != snapshot.focus).then_some(Effect::Request(LaboratoryRequest::Focus(read.key))),
+            );
+        }
+        effects.extend(self.toggle_side_panel(SidePanel::Explanation));
+        effects
+    }
+
     pub(super) fn close_side_panel(&mut self) -> Vec<Effect> {
         self.toggle_side_panel(self.side_panel)
     }

@@ -7,7 +7,7 @@ use crate::{
     lab::Snapshot,
     tui::{
         timebar,
-        ui::{Effect, Overlay, Ui},
+        ui::{Effect, Overlay, Ui, View},
         views::definition,
     },
 };
@@ -46,7 +46,7 @@ impl Ui {
     fn on_scroll(&mut self, by: isize, snapshot: &Snapshot) -> Vec<Effect> {
         if let Overlay::Help(list) | Overlay::Choice(_, list) = &mut self.overlay {
             list.move_selection(by);
-        } else {
+        } else if !(self.view == View::Cluster && self.scroll_explanation(by)) {
             (definition(self.view).on_scroll)(self, by, snapshot);
         }
         Vec::new()

@@ -8,6 +8,7 @@ use crate::{
 impl Ui {
     pub fn on_snapshot(&mut self, snapshot: &Snapshot) {
         self.follow_script(snapshot);
+        self.explanation.on_snapshot(snapshot);
         self.selection.on_snapshot(snapshot);
         self.status.on_snapshot(snapshot);
         self.scroll_events(0, snapshot);

@@ -73,6 +73,11 @@ impl Ui {
             }
             Overlay::None | Overlay::Question => {}
         }
+        if matches!(action, Action::Up | Action::Down)
+            && self.scroll_explanation(if action == Action::Up { -1 } else { 1 })
+        {
+            return Ok(Vec::new());
+        }
         let keys = snapshot.view.keys.len();
         let step = match action {
             Action::Client => {
@@ -85,6 +90,7 @@ impl Ui {
             Action::PreviousKey => keys - 1,
             _ => return self.select_replica_by(action, snapshot),
         };
+        self.explanation.restart();
         let key = KeyId::at((snapshot.focus.index() + step) % keys);
         Ok(vec![Effect::Request(LaboratoryRequest::Focus(key))])
     }

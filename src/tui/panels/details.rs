@@ -299,16 +299,25 @@ fn add_session(fields: &mut FieldWriter<'_, '_>, ui: &Ui, snapshot: &Snapshot) {
 }
 
 /// Draws the explanation or the inspector, depending on the side panel.
-pub(crate) fn draw_details(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
+pub(crate) fn draw_details(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
     let lines = detail_lines(paint, area.width, ui, snapshot);
-    paint.lines(area, &lines);
+    let scrolls = ui.side_panel == SidePanel::Explanation && ui.export.is_none() && area.height > 1;
+    if !scrolls || lines.len() <= usize::from(area.height) {
+        return paint.lines(area, &lines);
+    }
+    let shown = usize::from(area.height - 1);
+    ui.frame.hidden_explanation_lines = lines.len() - shown;
+    let first = ui.explanation.scroll.min(lines.len() - shown);
+    paint.lines(area, &lines[first..first + shown]);
+    let position = format!("   lines {}-{} of {}: Down and Up scroll", first + 1, first + shown, lines.len());
+    paint.text(area, area.height - 1, position, ColourRole::Advice);
 }
 
 /// With a title above.
 pub(crate) fn draw_details_panel(
     paint: &mut Painter<'_>,
     (rule, below): (Rect, Rect),
-    ui: &Ui,
+    ui: &mut Ui,
     snapshot: &Snapshot,
 ) {
     let explains = ui.side_panel == SidePanel::Explanation;

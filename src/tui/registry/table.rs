@@ -81,7 +81,7 @@ actions! {
     RunUntilConverged "run-until-converged" Time Shown "converge", Main: key('g') =>
         "Run until all replicas agree; pressed again, choose what to run until.",
     Explain "explain" Views Shown "why?", Main: key('e') =>
-        "Say why the selected replica or the last read is stale, and what will fix it.",
+        "Say why the selected replica or the last read is stale, and what will fix it. Down and Up scroll a long answer.",
     PauseOrRun "pause" Time Shown "pause", Main: key(' ') =>
         "Pause, or run again.",
     Help "help" Program Shown "help", Main Question History: key('?'), Key(F(1)); Prompt Choice: Key(F(1)) =>

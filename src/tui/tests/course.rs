@@ -22,7 +22,7 @@ fn lesson(name: &str) -> Scenario {
 }
 
 /// Presses `n`, or `answer` and Enter at a question, and lets the story come to its next sentence; says what it said.
-fn go_on(stage: &mut Stage, answer: &str) -> Option<String> {
+pub(super) fn go_on(stage: &mut Stage, answer: &str) -> Option<String> {
     if stage.ui.layer() == KeymapLayer::Question {
         stage.keys(answer);
         stage.keys("⏎");

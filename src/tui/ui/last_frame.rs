@@ -25,6 +25,8 @@ pub(crate) struct LastFrame {
     pub(crate) views: Vec<(Rect, View)>,
     pub(crate) lanes: Option<LaneLayout>,
     pub(crate) timebar: Option<TimeScale>,
+    /// The lines of the explanation that did not fit.
+    pub(crate) hidden_explanation_lines: usize,
     pub(crate) needs: SnapshotNeeds,
 }
 

@@ -15,6 +15,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::{
     action::{Command, SettingChange},
     base::SimDuration,
+    check::pluralize,
     lab::{CompareWith, Comparison, ComparisonKind, LaboratoryRequest, Snapshot},
     scenario::{PresetChange, Scenario},
     sentences::setting_text,
@@ -174,7 +175,11 @@ fn notes(comparison: &Comparison) -> Vec<String> {
                 1 => format!("not done beside it: {why}"),
                 many => format!("{many} commands were not done beside it, the last: {why}"),
             });
-            last.into_iter().chain([both]).collect()
+            let waiting = (comparison.waiting > 0).then(|| {
+                let commands = pluralize(comparison.waiting as u64, "command");
+                format!("{commands} still to come beside it: things take longer there")
+            });
+            waiting.into_iter().chain(last).chain([both]).collect()
         }
     }
 }
