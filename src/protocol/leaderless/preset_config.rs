@@ -26,8 +26,8 @@ use crate::{
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct LeaderlessConfig {
-    /// How many replicas hold each key: a number, or one for each zone. Default: 3, or all if there are
-    /// fewer.
+    /// How many replicas hold each key: a number, `all`, or a number for each zone. Default: 3, or all if
+    /// there are fewer.
     pub n: Option<ReplicationFactorConfig>,
     /// How many replicas must store a write before it is acknowledged: a name or a number up to n. Default:
     /// `one`.

@@ -12,7 +12,10 @@ use crate::{
     base::{Probability, SimDuration},
 };
 
-use super::{either::either, network::LatencyConfig};
+use super::{
+    either::{ValueByKind, either, schema},
+    network::LatencyConfig,
+};
 
 /// Settings that can change while everything runs; the others stay.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
@@ -33,7 +36,7 @@ pub struct SettingsStep {
     pub latency_percent: Option<u64>,
     /// How long a request may take before it times out, where its client has no timeout of its own.
     pub timeout: Option<SimDuration>,
-    /// How many replicas hold each key: a number, or one for each zone, as the replication has it.
+    /// How many replicas hold each key: a number, `all`, or a number for each zone, as the replication has it.
     pub n: Option<ReplicationFactorConfig>,
     /// How many replicas must store a write before it is acknowledged.
     pub write: Option<ConsistencyLevelConfig>,
@@ -83,13 +86,30 @@ pub struct LinkEndpoints {
 pub enum ReplicationFactorConfig {
     /// This number of all replicas.
     InAll(u64),
+    /// Every replica.
+    Everywhere(EveryReplicaKeyword),
     /// This number in each zone; a zone that is left out holds none.
     PerZone(BTreeMap<String, u64>),
 }
-either!(
-    ReplicationFactorConfig: scalar_or, InAll(u64), PerZone(BTreeMap<String, u64>),
-    "How many replicas hold each key: a number, or a map from each zone to how many of its replicas do."
-);
+
+impl<'de> Deserialize<'de> for ReplicationFactorConfig {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        ValueByKind::deserialize(deserializer).map(|kind| match kind {
+            ValueByKind::Number(copies) => Self::InAll(copies),
+            ValueByKind::Text(all) => Self::Everywhere(all),
+            ValueByKind::List(zones) | ValueByKind::Map(zones) => Self::PerZone(zones),
+        })
+    }
+}
+
+schema!(ReplicationFactorConfig, "ReplicationFactorConfig", generator => {
+    "description": "How many replicas hold each key: a number, `all`, or a map from each zone to how many of its replicas do.",
+    "anyOf": [
+        generator.subschema_for::<u64>(),
+        generator.subschema_for::<EveryReplicaKeyword>(),
+        generator.subschema_for::<BTreeMap<String, u64>>(),
+    ],
+});
 
 /// How many replicas must take part.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -120,6 +140,15 @@ macro_rules! or_off {
 }
 
 pub(crate) use or_off;
+
+/// The word `all`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum EveryReplicaKeyword {
+    /// Every replica.
+    All,
+}
 
 /// The word `off`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]

@@ -174,9 +174,15 @@ impl DocumentTree {
         self.implied = Some(((start, end), paths));
     }
 
+    /// True if the value at `path` is a default that this text brings in without writing it.
+    pub(in crate::scenario) fn is_implied(&self, path: &DocumentPath) -> bool {
+        self.implied.as_ref().is_some_and(|(_, paths)| paths.contains(path))
+            && self.source_text(path).is_none()
+    }
+
     fn implied_range(&self, path: &DocumentPath) -> Option<SourceRange> {
-        let ((start, end), paths) = self.implied.as_ref()?;
-        (paths.contains(path) && self.source_text(path).is_none()).then(|| self.source.range(*start, *end))
+        let ((start, end), _) = self.implied.as_ref()?;
+        self.is_implied(path).then(|| self.source.range(*start, *end))
     }
 
     /// A value's text as it stands in the file, quotes and all.

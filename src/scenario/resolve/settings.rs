@@ -156,7 +156,12 @@ impl PresetResolver<'_> {
         let replicas = self.replicas.list().len();
         let copies = match n {
             None => DEFAULT_COPIES.min(replicas),
-            Some(ReplicationFactorConfig::InAll(n)) => usize::try_from(*n).unwrap_or(usize::MAX),
+            Some(ReplicationFactorConfig::Everywhere(_)) => replicas,
+            Some(ReplicationFactorConfig::InAll(n)) => {
+                let n = usize::try_from(*n).unwrap_or(usize::MAX);
+                // The default of a system asks for no more copies than there are replicas.
+                if self.report.document().is_implied(&at.path()) { n.min(replicas) } else { n }
+            }
             Some(ReplicationFactorConfig::PerZone(zones)) => {
                 return self.zone_replication_factor(zones, at);
             }

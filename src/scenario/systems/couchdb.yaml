@@ -5,7 +5,7 @@ presets: [couchdb-notes]
 cluster:
   replication:
     leaderless:
-      n: 3                   # chosen here: every database has every document: say so where there are more
+      n: all                 # chosen here: every database has every document
       write: one             # manual, Replication: a database takes writes alone, offline too
       read: one              # manual, Replication: a database answers by itself
       replicate: direct      # manual, Replicator: continuous replication passes each change on as it happens

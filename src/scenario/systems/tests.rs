@@ -215,7 +215,7 @@ fn an_alias_is_what_it_stands_for() {
 
 #[test]
 fn a_problem_with_a_default_points_at_the_system() {
-    let text = "title: T\nsystem: dynamo\ncluster:\n  replicas: [a, b]\n";
+    let text = "title: T\nsystem: dynamo\ncluster:\n  replication: {leaderless: {n: 1, read: 1}}\n";
     let problems = Scenario::from_text("test", text.as_bytes()).unwrap_err();
     assert_eq!(problems.list()[0].range.unwrap().line, 2, "{problems}");
     assert_eq!(problems.list().len(), 1, "{problems}");
