@@ -15,7 +15,7 @@ use std::{collections::VecDeque, ops::Range, sync::Arc};
 use laggard::{
     action::{AntiEntropy, AntiEntropyMode, ClusterSettings, DigestKind},
     base::{KeyId, LocalTime, NodeId, Seed, SimDuration, WriteId},
-    data::{ConflictResolution, Dot, KeyState, Timestamp, Value, Version, VersionVector},
+    data::{ConflictResolution, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
     protocol::{
         AdminCommand, Placement, ProtocolMessage, Replica, ReplicaInputs, ReplicaOutput, Topology,
         chain::ChainMaster, leaderless::LeaderlessMessage,
@@ -34,6 +34,7 @@ fn version(key: KeyId, id: WriteId) -> Version {
         stamp: Timestamp::default(),
         dot: Dot { node: NodeId(0), counter: 1 },
         context: VersionVector::EMPTY,
+        revisions: RevisionPath::NONE,
         dependencies: None,
     }
 }

@@ -38,6 +38,11 @@ impl ConflictResolution {
         matches!(self, Self::Siblings | Self::Winner | Self::VectorSiblings)
     }
 
+    /// True if the versions of a key form a tree of revisions.
+    pub fn keeps_revisions(self) -> bool {
+        self == Self::Winner
+    }
+
     /// True if the latest stamp wins.
     pub fn uses_timestamps(self) -> bool {
         self == Self::LastWriteWins

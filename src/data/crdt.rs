@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use crate::base::{KeyId, NodeId, WriteId};
 
-use super::{CrdtUpdate, Dot, Timestamp, Value, Version, VersionVector};
+use super::{CrdtUpdate, Dot, Timestamp, Value, Version, VersionVector, revision::RevisionPath};
 
 /// The kind of value that a key holds; it never changes during a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -122,7 +122,16 @@ impl CrdtState {
     pub fn after_disk_loss(kind: ValueKind, key: KeyId) -> Self {
         let (id, dot) = (WriteId(0), Dot { node: NodeId(0), counter: 0 });
         let (stamp, context) = (Timestamp::at(i64::MIN), VersionVector::EMPTY);
-        let version = Version { id, key, value: Value::Tombstone, stamp, dot, context, dependencies: None };
+        let version = Version {
+            id,
+            key,
+            value: Value::Tombstone,
+            stamp,
+            dot,
+            context,
+            revisions: RevisionPath::NONE,
+            dependencies: None,
+        };
         Self { origin: CrdtOrigin::DiskLoss, ..Self::initial(kind, &version) }
     }
 
@@ -134,7 +143,16 @@ impl CrdtState {
     ) -> Self {
         let (value, context) = (contents.value(), seen);
         let Version { id, key, stamp, dot, .. } = *name;
-        let version = Arc::new(Version { id, key, value, stamp, dot, context, dependencies: None });
+        let version = Arc::new(Version {
+            id,
+            key,
+            value,
+            stamp,
+            dot,
+            context,
+            revisions: RevisionPath::NONE,
+            dependencies: None,
+        });
         Self { contents, origin, newest, version }
     }
 
@@ -175,6 +193,12 @@ impl CrdtState {
     /// True if the element with this dot was here at some time.
     fn covers(&self, dot: Dot) -> bool {
         if dot.counter == 0 { self.includes_initial_value() } else { self.seen().covers(dot) }
+    }
+
+    /// True if `other` brings nothing new: no update, and not the initial value.
+    pub fn includes(&self, other: &Self) -> bool {
+        self.seen().includes(other.seen())
+            && (self.includes_initial_value() || !other.includes_initial_value())
     }
 
     pub fn includes_initial_value(&self) -> bool {

@@ -137,8 +137,12 @@ impl KeyState {
 
     /// True if it contains `write` and shows it.
     pub fn shows(&self, write: &Version) -> bool {
-        let hidden = &self.all_versions()[self.versions().len()..];
-        self.contains(write) && hidden.iter().all(|version| version.id != write.id)
+        self.contains(write) && self.hidden_versions().iter().all(|version| version.id != write.id)
+    }
+
+    /// The versions that lost against the shown winner, and are kept beside it.
+    pub fn hidden_versions(&self) -> &[Arc<Version>] {
+        &self.all_versions()[self.versions().len()..]
     }
 
     /// Keeps only the versions for which `keeps` is true.
@@ -190,7 +194,7 @@ impl KeyState {
         }
         self.all_versions().iter().any(|held| {
             held.id == write.id
-                || held.context.covers(write.dot)
+                || held.covers(write)
                 || conflicts.uses_timestamps() && held.last_write_order(write).is_gt()
         })
     }
@@ -203,10 +207,10 @@ impl KeyState {
                 MergeOutcome::Stored { over: None }
             }
             (Self::Crdt(state), Self::Crdt(incoming)) => {
-                if state.seen().includes(incoming.seen()) {
+                if state.includes(incoming) {
                     return MergeOutcome::Unchanged;
                 }
-                let replaces = incoming.seen().includes(state.seen());
+                let replaces = incoming.includes(state);
                 *self =
                     Self::Crdt(if replaces { Arc::clone(incoming) } else { Arc::new(state.join(incoming)) });
                 MergeOutcome::Stored { over: None }

@@ -6,6 +6,7 @@ use std::{cmp::Ordering, fmt, sync::Arc};
 use crate::base::{KeyId, WriteId};
 
 use super::{
+    revision::RevisionPath,
     value::Value,
     vector::{Dot, Timestamp, VersionVector},
 };
@@ -20,6 +21,7 @@ pub struct Version {
     pub stamp: Timestamp,
     pub dot: Dot,
     pub context: VersionVector,
+    pub revisions: RevisionPath,
     /// The versions that a replica must reflect before it may show this one.
     pub dependencies: CausalDependencies,
 }
@@ -55,9 +57,18 @@ impl Version {
 
     /// True if this version was written on top of `other`, as far as the contexts can tell. If they are
     /// truncated, whole clocks are compared (Dynamo), and a descendant can look concurrent (SEMANTICS §5).
+    /// Of two writes that made the same revision, the later one stands for both.
     pub fn descends_from(&self, other: &Self) -> bool {
+        let by_revision = |edits| edits > 0 || self.id > other.id;
         self.context.covers(other.dot)
             && (!self.context.is_dated() || self.history().includes(&other.history()))
+            || self.revisions.distance_from(&other.revisions).is_some_and(by_revision)
+    }
+
+    /// True if the context has the dot of `other`, or the path of revisions has its revision.
+    #[inline]
+    pub fn covers(&self, other: &Self) -> bool {
+        self.context.covers(other.dot) || self.revisions.distance_from(&other.revisions).is_some()
     }
 
     /// True if a replica with this version learns nothing from `other`: they are the same, or this one
@@ -68,7 +79,7 @@ impl Version {
         if reading {
             return self.context.includes(&other.context);
         }
-        self.id == other.id || self.context.covers(other.dot)
+        self.id == other.id || self.covers(other)
     }
 
     /// The order of last-write-wins: stamp, then tombstone, then value bytes (Cassandra's rule). Only between
@@ -90,8 +101,8 @@ impl Version {
             return Arc::clone(self);
         }
         let Self { id, key, stamp, dot, .. } = **self;
-        let (value, context) = (self.value.clone(), self.context.clone());
-        Arc::new(Self { id, key, value, stamp, dot, context, dependencies: None })
+        let (value, context, revisions) = (self.value.clone(), self.context.clone(), self.revisions.clone());
+        Arc::new(Self { id, key, value, stamp, dot, context, revisions, dependencies: None })
     }
 
     /// The context with the version's own dot added.

@@ -42,6 +42,8 @@ pub enum OperationOutcome {
     /// The condition of a conditional write did not hold, and the write did not happen. `found` is the
     /// current version.
     ConditionFailed { found: Option<WriteId> },
+    /// A delete found no revision to delete, and wrote nothing (`CouchDB`: 404).
+    NotFound,
     /// The write region refused the write, as `region` would fall behind further than the bound allows.
     Throttled { region: usize },
     /// The replica that the client asked is down. The operation did not happen.

@@ -62,6 +62,7 @@ impl Replica {
     /// Stores an initial value, before the run begins.
     pub fn set_initial_value(&mut self, key: KeyId, held: &KeyState, conflicts: ConflictResolution) {
         self.store.merge(key, held, conflicts);
+        self.store.skip_dots(key, held.history().get(self.id));
     }
 
     /// How often the replica has lost its disk, or data on it.

@@ -95,6 +95,11 @@ impl Store {
         Dot { node, counter: slot.counter }
     }
 
+    /// The first `count` dots of `key` at this replica are taken.
+    pub(super) fn skip_dots(&mut self, key: KeyId, count: u32) {
+        self.slot(key).counter = count;
+    }
+
     /// Empties the slot of `key` and remembers its tombstone.
     pub(super) fn purge(&mut self, key: KeyId) {
         let slot = self.slot(key);

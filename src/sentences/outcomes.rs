@@ -11,8 +11,8 @@ use crate::{
         DisplayNames,
         OperationOutcome::{
             self, ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected, Found,
-            NoCommitPoint, NoReplicas, NotFresh, NotPrimary, PrimaryUnreachable, ReadOnly, Throttled,
-            TimedOut, Unavailable, Waited, Written,
+            NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary, PrimaryUnreachable, ReadOnly,
+            Throttled, TimedOut, Unavailable, Waited, Written,
         },
     },
 };
@@ -89,6 +89,7 @@ pub fn outcome_text(
             ),
             "Read it again at the same replica (?at=NAME), and send its ETag with If-Match.",
         ),
+        NotFound => text("not found", format!("{replica} has no value to delete"), "Write a value first."),
         Throttled { region } => {
             let region = names.scenario().settings.regions().and_then(|regions| regions.names.get(*region));
             let region = region.map_or("another region", |name| name);
@@ -158,6 +159,7 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
         NotPrimary { .. } => "not_primary",
         ReadOnly { .. } => "read_only",
         ConditionFailed { .. } => "condition_failed",
+        NotFound => "not_found",
         Throttled { .. } => "throttled",
         CoordinatorDown => "coordinator_down",
         NotFresh(_) => "not_fresh",

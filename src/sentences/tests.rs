@@ -15,7 +15,7 @@ use crate::{
         ClientId, KeyId, NodeId, OperationId, PartitionId, Probability, Seed, SimDuration, SimTime, WriteId,
     },
     check::{Answered, DeliveryObstacle, MissingWriteTrace, Staleness, WriteOutcome},
-    data::{CausalOrder, CrdtUpdate, Dot, KeyState, Timestamp, Value, Version, VersionVector},
+    data::{CausalOrder, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     protocol::{
         CoordinatorAction, Liveness, MessageKind,
@@ -70,6 +70,7 @@ fn version(id: u32, value: Value) -> Arc<Version> {
         stamp: Timestamp::at(0),
         dot: Dot { node: AMS, counter: id },
         context: VersionVector::default(),
+        revisions: RevisionPath::NONE,
         dependencies: None,
     })
 }
@@ -91,6 +92,7 @@ fn outcomes() -> Vec<OperationOutcome> {
         O::NotPrimary { primary: None },
         O::ConditionFailed { found: Some(WriteId(3)) },
         O::ConditionFailed { found: None },
+        O::NotFound,
         O::Throttled { region: 1 },
         O::CoordinatorDown,
         O::NotFresh(SessionGuarantee::ReadYourWrites),

@@ -90,6 +90,9 @@ fn operation_error(operation: &RunOperation, outcome: &OperationOutcome, snapsho
     if matches!(outcome, OperationOutcome::ConditionFailed { .. }) {
         return HttpError::new(StatusCode::PRECONDITION_FAILED, detail, advice);
     }
+    if *outcome == OperationOutcome::NotFound {
+        return HttpError::new(StatusCode::NOT_FOUND, detail, advice);
+    }
     HttpError::temporary(detail, advice)
 }
 

@@ -8,7 +8,7 @@ use crate::{
         KeyId, LocalTime, MessageId, NodeId, OperationId, OperationTable, RandomPurpose, RunPosition, Seed,
         SimDuration, SimTime, WriteId,
     },
-    data::{CrdtState, Dot, KeyState, Timestamp, Value, Version, VersionVector},
+    data::{CrdtState, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
     net::{ActivePartitions, Network},
     protocol::{
         AdminCommand, Placement, Replica, ReplicaInputs, ReplicaOutput, Timer, Topology, chain::ChainMaster,
@@ -179,7 +179,7 @@ impl Simulation {
     }
 
     /// Every initial value is the same version on every replica of its key. Every vector covers its dot, so
-    /// all writes come after it.
+    /// all writes come after it; only a tree of revisions can have another root.
     pub(super) fn put_initial_values(&mut self) {
         let scenario = Arc::clone(&self.scenario);
         for (key, value) in &scenario.initial {
@@ -202,9 +202,15 @@ impl Simulation {
 
     pub(super) fn initial_version(&mut self, key: KeyId, value: &Value) -> Arc<Version> {
         let (id, value, context) = (self.next_write, value.clone(), VersionVector::EMPTY);
-        let (dot, stamp) = (Dot { node: NodeId(0), counter: 0 }, Timestamp::at(i64::MIN + 1));
+        let (mut dot, mut revisions) = (Dot { node: NodeId(0), counter: 0 }, RevisionPath::NONE);
+        if self.settings.conflict_resolution(key).keeps_revisions() && !self.settings.is_crdt(key) {
+            // A first revision like any other: a write on an empty replica does not come after it.
+            dot = Dot { node: self.owners(key).next().unwrap_or(dot.node), counter: 1 };
+            revisions = revisions.child(&value);
+        }
+        let stamp = Timestamp::at(i64::MIN + 1);
         self.next_write.0 += 1;
-        Arc::new(Version { id, key, value, stamp, dot, context, dependencies: None })
+        Arc::new(Version { id, key, value, stamp, dot, context, revisions, dependencies: None })
     }
 
     /// Every replica sets its first timers.

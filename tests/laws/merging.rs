@@ -12,8 +12,8 @@ use laggard::{
     action::{ClientPolicy, WritePropagation},
     base::{KeyId, NodeId, WriteId},
     data::{
-        CausalOrder, ConflictResolution, Dot, KeyState, MergeOutcome, Timestamp, Value, Version,
-        VersionVector,
+        CausalOrder, ConflictResolution, Dot, KeyState, MergeOutcome, RevisionPath, Timestamp, Value,
+        Version, VersionVector,
     },
     sim::EventKind,
 };
@@ -203,6 +203,7 @@ fn tied(id: u16, value: Value) -> Arc<Version> {
         stamp: Timestamp::at(7),
         dot: Dot { node: NodeId(id), counter: 1 },
         context: VersionVector::EMPTY,
+        revisions: RevisionPath::NONE,
         dependencies: None,
     })
 }

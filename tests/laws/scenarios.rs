@@ -9,7 +9,7 @@ use laggard::{
     },
     base::{ClientId, KeyId, NodeId, Seed, SimDuration, SimTime},
     check::Verdict,
-    data::{ConflictResolution, KeyState, Timestamp, Value},
+    data::{ConflictResolution, KeyState, RevisionPath, Timestamp, Value},
     lab::{CommandSource, Timeline},
     net::PartitionShape,
     scenario::Scenario,
@@ -241,6 +241,7 @@ fn semantics_13_9_the_whole_sequence_with_its_contexts() {
             stamp: Timestamp::at(i64::from(counter)),
             dot: Dot { node: NodeId(A), counter },
             context: VersionVector::from_entries([(NodeId(A), seen)]),
+            revisions: RevisionPath::NONE,
             dependencies: None,
         };
         set.merge(&KeyState::One(Arc::new(version)), ConflictResolution::Siblings);

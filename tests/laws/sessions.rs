@@ -9,7 +9,7 @@ use laggard::{
     },
     base::{ClientId, KeyId, NodeId, OperationId, Seed, SimDuration, WriteId},
     check::{Ledger, Verdict},
-    data::{CausalOrder, ClockKind, ConflictResolution, Timestamp, Value, Version},
+    data::{CausalOrder, ClockKind, ConflictResolution, RevisionPath, Timestamp, Value, Version},
     net::PartitionShape,
     scenario::Scenario,
     sim::{EventKind, Fact, OperationOutcome, Simulation},
@@ -156,7 +156,16 @@ impl Causes {
                 }
                 let Version { id, key, stamp, dot, .. } = **version;
                 let (value, context) = (version.value.clone(), version.context.clone());
-                let copy = Version { id, key, value, stamp, dot, context, dependencies: None };
+                let copy = Version {
+                    id,
+                    key,
+                    value,
+                    stamp,
+                    dot,
+                    context,
+                    revisions: RevisionPath::NONE,
+                    dependencies: None,
+                };
                 self.writes.push((id, stamp, copy));
             }
             EventKind::Answered { op, outcome } => {

@@ -31,6 +31,9 @@ impl KeyLedger {
             self.memory = Memory::Partial;
         }
         let (reflected, missing) = self.reflecting(version, at.at, simulation);
+        // Another replica may have made the same revision before, and edited it again.
+        let superseded = simulation.settings().conflict_resolution(self.key).keeps_revisions()
+            && self.records().any(|earlier| earlier.version.descends_from(version));
         self.open.push_back(Record {
             write: version.id,
             version: Arc::clone(version),
@@ -42,7 +45,7 @@ impl KeyLedger {
             missing,
             answer: Answer::Awaited,
             consistent: (missing == 0).then_some(at.at),
-            superseded: false,
+            superseded,
             heir: Question::Open,
             dropped_for: None,
             beaten: None,
@@ -72,7 +75,7 @@ impl KeyLedger {
         // and a write that a primary gives up is undone for every client.
         let replaces = !conflicts.uses_log_order() && !simulation.settings().is_crdt(self.key);
         let is_own = |old: &Record| replaces && asked.is_some_and(|asked| asked.comes_after_own(old));
-        let comes_after = |old: &Record| is_own(old) || version.context.covers(old.version.dot);
+        let comes_after = |old: &Record| is_own(old) || version.covers(&old.version);
         let supersedes = |old: &Record| !old.superseded && !vanished(old) && comes_after(old);
         self.open.iter_mut().filter(|old| supersedes(old)).for_each(|old| old.superseded = true);
         // What every replica has given up for something later comes back only where one forgot that.

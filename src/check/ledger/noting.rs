@@ -125,6 +125,7 @@ impl Ledger {
             // It was served: by a no, or by a word on whom to ask.
             // Or nobody waited to be served.
             OperationOutcome::ConditionFailed { .. }
+            | OperationOutcome::NotFound
             | OperationOutcome::NotPrimary { primary: Some(_) }
             | OperationOutcome::ClientLeft => return,
             OperationOutcome::NotPrimary { primary: None } => "it knows of no primary".to_owned(),

@@ -26,7 +26,7 @@ use crate::{
         WritePropagation,
     },
     base::{KeyId, NodeId, OperationId, WriteId},
-    data::{ConflictResolution, CrdtState, CrdtUpdate, Dot, KeyState, Timestamp, Value, Version},
+    data::{CrdtState, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version},
 };
 
 impl LeaderlessReplica {
@@ -44,6 +44,9 @@ impl LeaderlessReplica {
         }
         match &*request.action {
             KeyOperation::Read => self.coordinate_read(request, ctx),
+            KeyOperation::Write { value: Value::Tombstone, .. } if has_no_revision_to_delete(key, ctx) => {
+                reply(op, client, OperationOutcome::NotFound, ctx);
+            }
             KeyOperation::Write { value, context, stamp } => {
                 let version = new_version(request, value, context, *stamp, ctx);
                 self.coordinate_write(request, version, ctx);
@@ -215,6 +218,12 @@ impl LeaderlessReplica {
     }
 }
 
+/// True if a delete needs a revision to delete, and this replica shows none (`PouchDB` 9.0 answers 404).
+fn has_no_revision_to_delete(key: KeyId, ctx: &ReplicaContext) -> bool {
+    ctx.conflicts(key).keeps_revisions()
+        && ctx.store.held(key).versions().iter().all(|version| version.value.is_tombstone())
+}
+
 /// The version of a client's write, with the context that the client or this replica has seen.
 fn new_version(
     request: &ClientRequest,
@@ -232,8 +241,11 @@ fn new_version(
     let seen = (*context != CausalContext::None).then_some(&request.context);
     version.context = ctx.store.held(key).context_for_write(version.dot, seen, conflicts);
     let Dot { node, counter } = version.dot;
-    if conflicts == ConflictResolution::Winner && !version.context.covers(Dot { node, counter: counter - 1 })
-    {
+    if conflicts.keeps_revisions() {
+        let parent = ctx.store.held(key).versions().first();
+        version.revisions = parent.map_or(&RevisionPath::NONE, |parent| &parent.revisions).child(value);
+    }
+    if conflicts.keeps_revisions() && !version.context.covers(Dot { node, counter: counter - 1 }) {
         // This actor's last write lost, or is held back. The next one must not seem to follow it.
         ctx.store.start_actor_epoch();
         version.dot = ctx.store.next_dot((ctx.me, ctx.inputs.placement.nodes), key);

@@ -136,6 +136,7 @@ mod tests {
             stamp,
             dot,
             context: VersionVector::EMPTY,
+            revisions: crate::data::RevisionPath::NONE,
             dependencies: None,
         };
         LogEntry { version: Arc::new(version), replaced: None }
