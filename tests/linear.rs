@@ -136,3 +136,17 @@ fn a_share_without_a_unit_is_refused_wherever_it_is_typed() {
         assert_eq!(told.matches(words).count(), times, "{words} in {told}");
     }
 }
+
+#[test]
+fn the_status_tells_every_value_that_the_replicas_keep() {
+    let preset = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/conflict-in-words.yaml");
+    for seed in (1..=20).map(|seed: u8| seed.to_string()) {
+        let arguments = ["--linear", "--seed", &seed, preset.to_str().expect("UTF-8")];
+        let output = told(command(&arguments), b"n\nwait 10s\nstatus\n");
+        let text = String::from_utf8(output.stdout).expect("UTF-8");
+        let (_, status) = text.rsplit_once("CONVERGED on x").expect("a status");
+        assert!(status.contains("2 values"), "{status}");
+        let names_both = |line: &&str| line.contains("two (w0)") && line.contains("three (w1)");
+        assert_eq!(status.lines().filter(names_both).count(), 3, "{status}");
+    }
+}

@@ -1,9 +1,11 @@
 //! Judges conditions over a simulation and its ledger.
 
+use std::sync::Arc;
+
 use crate::{
     action::{Condition, CountRange, ReadCondition, ReplicaCondition},
     base::{Probability, RunPosition, SimDuration},
-    data::{KeyState, Value},
+    data::{KeyState, Value, Version},
     sim::Simulation,
 };
 
@@ -35,7 +37,8 @@ impl Ledger {
             Condition::Diverged => claim(!simulation.converged(), "all replicas hold the same".into()),
             Condition::Replica { node, key, expected } => {
                 let (held, names) = (simulation.held(*node, *key), simulation.names());
-                let (node, key, found) = (names.node(*node), names.key(*key), format_state(held));
+                let (node, key, found) =
+                    (names.node(*node), names.key(*key), format_versions(held.all_versions()));
                 let text = format!("{node} holds {key} = {found}, expected {}", format_expected(expected));
                 claim(satisfies(held, expected), text)
             }
@@ -122,9 +125,12 @@ impl Ledger {
             ReadCondition::Returns(values) => {
                 let other = || {
                     let wanted = list_values(values.iter());
-                    format!("the last read returned {}, expected {wanted}", format_state(&read.found))
+                    format!(
+                        "the last read returned {}, expected {wanted}",
+                        format_versions(read.found.versions())
+                    )
                 };
-                Verdict::from_evidence((!same_values(&read.found, values)).then(other), read.at)
+                Verdict::from_evidence((!same_values(read.found.versions(), values)).then(other), read.at)
             }
             ReadCondition::Stale(wanted) => {
                 let behind = read.staleness.as_ref().map_or(0, |staleness| staleness.versions);
@@ -171,32 +177,32 @@ impl Ledger {
 fn satisfies(held: &KeyState, condition: &ReplicaCondition) -> bool {
     match condition {
         ReplicaCondition::Holds(value) if held.as_crdt().is_some() => {
-            same_values(held, std::slice::from_ref(value))
+            same_values(held.versions(), std::slice::from_ref(value))
         }
         ReplicaCondition::Holds(value) => matches!(held.versions(), [one] if one.value == *value),
         ReplicaCondition::Lacks(value) => {
             let has = |held: &Value| held == value || held.elements().contains(value);
-            !held.versions().iter().any(|version| has(&version.value))
+            !held.all_versions().iter().any(|version| has(&version.value))
         }
-        ReplicaCondition::Siblings(values) => same_values(held, values),
+        ReplicaCondition::Siblings(values) => same_values(held.all_versions(), values),
         ReplicaCondition::SiblingCount(wanted) => {
             wanted.contains(held.all_versions().iter().filter(|v| !v.value.is_tombstone()).count() as u64)
         }
     }
 }
 
-/// True if `held` shows exactly these values, in any order. A set counts as its elements, a tombstone as nothing.
-fn same_values(held: &KeyState, values: &[Value]) -> bool {
+/// True if the versions have exactly these values, in any order. A set counts as its elements, a tombstone as nothing.
+fn same_values(versions: &[Arc<Version>], values: &[Value]) -> bool {
     let sorted = |values: &mut dyn Iterator<Item = &Value>| {
         let mut texts: Vec<String> = values.flat_map(Value::elements).map(ToString::to_string).collect();
         texts.sort_unstable();
         texts
     };
-    sorted(&mut held.versions().iter().map(|version| &version.value)) == sorted(&mut values.iter())
+    sorted(&mut versions.iter().map(|version| &version.value)) == sorted(&mut values.iter())
 }
 
-fn format_state(held: &KeyState) -> String {
-    list_values(held.versions().iter().map(|version| &version.value))
+fn format_versions(versions: &[Arc<Version>]) -> String {
+    list_values(versions.iter().map(|version| &version.value))
 }
 
 /// `a and b`, or `nothing`.

@@ -1,11 +1,11 @@
 //! The laboratory behind the lines, and its state in plain sentences.
 
-use std::{fmt::Write as _, sync::Arc};
+use std::{collections::BTreeSet, fmt::Write as _, sync::Arc};
 
 use crate::{
     base::{NodeId, Seed},
     check::pluralize,
-    data::KeyState,
+    data::{KeyState, Version},
     lab::{
         ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, Notification, ReplicaFreshness,
         Snapshot, StaleReadAction,
@@ -84,7 +84,7 @@ pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput
         if snapshot.is_in_past() { ", in the past" } else { "" },
         if convergence.converged() { "CONVERGED" } else { "DIVERGED" },
         focused_key(snapshot),
-        pluralize(convergence.groups.len() as u64, "value"),
+        pluralize(count_values(convergence.groups.iter().map(|(held, _)| held)), "value"),
         convergence.copies,
         view.messages.len(),
     ));
@@ -135,8 +135,33 @@ pub(super) fn focused_key(snapshot: &Snapshot) -> &str {
     snapshot.view.keys.get(snapshot.focus.index()).map_or("", |key| key)
 }
 
+/// The versions that lost against the shown one. A delete that lost is no value.
+fn kept_losers(held: &KeyState) -> impl Iterator<Item = &Arc<Version>> {
+    held.hidden_versions().iter().filter(|version| !version.value.is_tombstone())
+}
+
+/// The number of different values in these states. Each sibling and each kept loser counts, and so does nothing.
+fn count_values<'a>(states: impl Iterator<Item = &'a KeyState>) -> u64 {
+    let mut digests = BTreeSet::new();
+    for held in states {
+        if held.all_versions().len() > 1 {
+            let versions = held.versions().iter().chain(kept_losers(held));
+            digests.extend(versions.map(|version| KeyState::One(Arc::clone(version)).digest()));
+        } else {
+            digests.insert(held.digest());
+        }
+    }
+    digests.len() as u64
+}
+
+/// `holds figs (w3) and keeps the loser jam (w2)`.
 fn describe_contents(held: &KeyState) -> String {
-    let versions = held.versions().iter().map(|version| format!("{} ({})", version.value, version.id));
-    let versions = versions.collect::<Vec<_>>().join(" and ");
-    if held.is_empty() { "holds nothing".into() } else { format!("holds {versions}") }
+    let name = |version: &Arc<Version>| format!("{} ({})", version.value, version.id);
+    let shown = held.versions().iter().map(name).collect::<Vec<_>>().join(" and ");
+    match &kept_losers(held).map(name).collect::<Vec<_>>()[..] {
+        _ if held.is_empty() => "holds nothing".into(),
+        [] => format!("holds {shown}"),
+        [loser] => format!("holds {shown} and keeps the loser {loser}"),
+        losers => format!("holds {shown} and keeps the losers {}", losers.join(" and ")),
+    }
 }
