@@ -79,8 +79,8 @@ struct Bound {
 #[derive(Debug, Clone)]
 pub(super) struct Lacked {
     pub(super) version: Arc<Version>,
-    pub(super) accepted: RunPosition,
-    pub(super) coordinator: NodeId,
+    /// `None` for an initial value.
+    pub(super) written: Option<(RunPosition, NodeId)>,
 }
 
 /// A broken order: the session's guarantee, the place and time, the write that is shown and the one that is missing.
@@ -299,15 +299,15 @@ impl Noted {
             | SessionGuarantee::ReadYourWrites
             | SessionGuarantee::MonotonicReads => "wrote",
         };
+        let lacked = names.write(&lacks.version);
+        let origin = lacks.written.map_or_else(
+            || Evidence::of_initial(&lacked),
+            |(at, node)| Evidence { at, text: format!("{lacked} was written at {}", names.node(node)) },
+        );
+        let (client, write) = (names.client(*client), names.write(write));
         let before = Evidence {
-            at: lacks.accepted,
-            text: format!(
-                "{} was written at {}; {} {did} it, and then wrote {}",
-                names.write(&lacks.version),
-                names.node(lacks.coordinator),
-                names.client(*client),
-                names.write(write)
-            ),
+            text: format!("{}; {client} {did} it, and then wrote {write}", origin.text),
+            ..origin
         };
         vec![before, self.breach.evidence(names)]
     }

@@ -31,8 +31,8 @@ pub struct StalenessExplanation {
 pub struct MissingWriteTrace {
     pub write: WriteId,
     pub value: String,
-    pub coordinator: NodeId,
-    pub acknowledged: SimTime,
+    /// `None` for the initial value.
+    pub coordinator: Option<NodeId>,
     /// The copies on their way, by arrival, each with what will stop it as things are now.
     pub in_flight: Vec<(MessageId, SimTime, Option<DeliveryObstacle>)>,
     /// The copies that were dropped.
@@ -78,7 +78,8 @@ fn trace_write(
     ledger: &Ledger,
 ) -> Option<MissingWriteTrace> {
     use DeliveryObstacle::{Dropped, Held, Retried};
-    let record = ledger.record(key, write)?;
+    let record = ledger.record(key, write);
+    let version = record.map(|record| &*record.version).or_else(|| ledger.initial_version(key))?;
     let mut in_flight: Vec<(MessageId, SimTime, Option<DeliveryObstacle>)> = simulation
         .messages()
         .filter(|message| message.to == node && message.carries == Some(write))
@@ -100,16 +101,15 @@ fn trace_write(
         let value = ledger.find(*first).map(|record| record.version.value.to_string());
         Some(value.map_or_else(|| first.to_string(), |value| format!("{value} ({first})")))
     });
-    let dropped = record.deaths.iter().filter(|(to, _, _)| *to == node);
+    let dropped = record.into_iter().flat_map(|record| &record.deaths).filter(|(to, _, _)| *to == node);
     Some(MissingWriteTrace {
         write,
-        value: record.version.value.to_string(),
-        coordinator: record.coordinator,
-        acknowledged: record.acked?.1,
+        value: version.value.to_string(),
+        coordinator: record.map(|record| record.coordinator),
         in_flight,
         dropped: dropped.map(|(_, reason, at)| (*reason, *at)).collect(),
         waits_for,
-        is_overridden: record.reflected(node).is_some(),
+        is_overridden: record.is_some_and(|record| record.reflected(node).is_some()),
     })
 }
 

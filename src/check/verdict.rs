@@ -18,6 +18,13 @@ pub struct Evidence {
     pub text: String,
 }
 
+impl Evidence {
+    /// States that a key had this value before the run began.
+    pub(super) fn of_initial(value: &str) -> Self {
+        Self { at: RunPosition::default(), text: format!("{value} was there from the beginning") }
+    }
+}
+
 impl Verdict {
     pub fn holds(&self) -> bool {
         matches!(self, Self::Holds)

@@ -115,7 +115,8 @@ impl Narrator<'_> {
             let finding =
                 ReplicaFinding::Stale { versions: staleness.versions, time: now.since(staleness.since) };
             let missing = story.traces.iter().map(|trace| missing_write_text(node, trace, now, &names));
-            return std::iter::once(finding.text((node, story.key), &names)).chain(missing).collect();
+            let findings = std::iter::once(finding).chain(story.lost_disk.map(ReplicaFinding::LostDisk));
+            return findings.map(|finding| finding.text((node, story.key), &names)).chain(missing).collect();
         } else if let Some(status) = story.lost_disk {
             findings.push(ReplicaFinding::LostDisk(status));
         } else {
@@ -242,7 +243,10 @@ script:
     #[test]
     fn who_lost_its_disk_is_not_called_fresh() {
         let story = told(1, "  - destroy: b\n");
-        assert_eq!(story, "b holds nothing of x: it lost its disk, and is down.");
+        assert!(
+            story.starts_with("b is STALE") && story.contains("it lost its disk, and is down."),
+            "{story}"
+        );
     }
 
     #[test]

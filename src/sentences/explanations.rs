@@ -110,8 +110,9 @@ pub fn missing_write_text(
             None => format!("no message to {node} carries it now"),
         },
     };
-    let from = names.node(trace.coordinator);
-    format!("It misses {} ({}), acknowledged at {from}: {copy}.", trace.value, trace.write)
+    let acknowledged = |from| format!("acknowledged at {}", names.node(from));
+    let origin = trace.coordinator.map_or_else(|| "the initial value".to_owned(), acknowledged);
+    format!("It misses {} ({}), {origin}: {copy}.", trace.value, trace.write)
 }
 
 /// A finished read that no anomaly tells of: its line of the event list, with its time.

@@ -292,8 +292,7 @@ fn missing_writes() -> Vec<String> {
     let trace = || MissingWriteTrace {
         write: WriteId(1),
         value: "jam".into(),
-        coordinator: AMS,
-        acknowledged: SimTime(0),
+        coordinator: Some(AMS),
         in_flight: Vec::new(),
         dropped: Vec::new(),
         waits_for: None,
@@ -320,6 +319,7 @@ fn missing_writes() -> Vec<String> {
         dropped(DropReason::Expired),
         MissingWriteTrace { waits_for: Some("tea (w0)".into()), ..trace() },
         MissingWriteTrace { is_overridden: true, ..trace() },
+        MissingWriteTrace { coordinator: None, ..trace() },
         trace(),
     ];
     traces.iter().map(|trace| missing_write_text(NYC, trace, SimTime(0), &names())).collect()

@@ -35,6 +35,12 @@ impl Simulation {
         all.position(|(spec, client)| &*spec.name == name && !client.has_left).map(ClientId::at)
     }
 
+    /// True for the user of a preset without clients, who writes as another client at each replica. A participant who
+    /// joins is one client at every replica.
+    pub fn is_keyboard(&self, client: ClientId) -> bool {
+        client == ClientId(0) && self.scenario.has_no_clients()
+    }
+
     /// True if this client exists and has not left.
     pub fn has_client(&self, client: ClientId) -> bool {
         self.clients.get(client.index()).is_some_and(|client| !client.has_left)

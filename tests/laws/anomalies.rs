@@ -134,7 +134,9 @@ impl Watched {
                     AnomalyKind::StaleRead => {
                         // What is missed was acknowledged before the read began.
                         let begun = anomaly.op.map(|op| reader.asked[&op].2);
-                        let really = told.and_then(|told| told.acked) <= begun && told.is_some();
+                        let initial = simulation.scenario().initial.iter().position(|it| it.0 == anomaly.key);
+                        let really = told.and_then(|told| told.acked) <= begun && told.is_some()
+                            || initial.is_some() && initial == anomaly.write.map(WriteId::index);
                         if !really {
                             mistakes.push(format!("not missed: {anomaly:?} {told:?}"));
                         }

@@ -287,7 +287,7 @@ fn what_is_said_to_have_prevented_a_mistake_would_have_and_the_rest_would_not() 
         if scenario.workload.is_some() || scenario.replicas.len() > 9 {
             continue;
         }
-        for_draws(runs(3, 25), 41, &draws, |(seed, moves)| {
+        for_draws(runs(4, 25), 41, &draws, |(seed, moves)| {
             let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(seed.into()));
             for draws in &moves {
                 let mut dice = Dice::new(draws);

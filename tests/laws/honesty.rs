@@ -10,7 +10,7 @@ use laggard::{
     },
     base::{ClientId, KeyId, NodeId, Probability, Seed, SimDuration},
     check::{Ledger, Verdict},
-    data::{ConflictResolution, KeyState, Value},
+    data::{ConflictResolution, KeyState, Value, Version},
     net::{LatencyDistribution, LinkProfile, Network, PartitionShape},
     protocol::MessageKind,
     scenario::Scenario,
@@ -25,7 +25,7 @@ use crate::{
 
 mod oracle;
 
-use oracle::{Oracle, Write};
+use oracle::Oracle;
 
 /// A simulation with its ledger and its oracle.
 struct Watched {
@@ -39,7 +39,7 @@ impl Watched {
     fn new(plan: &Plan) -> Self {
         let simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
         let ledger = Ledger::new(&simulation);
-        Self { simulation, ledger, oracle: Oracle::default(), mistakes: Vec::new() }
+        Self { oracle: Oracle::new(&simulation), simulation, ledger, mistakes: Vec::new() }
     }
 
     fn make(&mut self, moves: &[Move]) {
@@ -115,14 +115,15 @@ fn nobody_is_stale_in_a_converged_cluster_unless_something_still_keeps_what_is_m
                     converged.set(converged.get() + 1);
                     continue;
                 };
-                let keeps = |write: &Write| {
+                let keeps = |version: &Arc<Version>| {
                     let others = (0..simulation.scenario().replicas.len()).map(NodeId::at);
                     let mut others = others.filter(|node| simulation.owners(key).all(|owner| owner != *node));
-                    others.any(|node| simulation.held(node, key).contains(&write.version))
-                        || simulation.is_hinted(&write.version)
-                        || simulation.may_still_spread(&write.version)
+                    others.any(|node| simulation.held(node, key).contains(version))
+                        || simulation.is_hinted(version)
+                        || simulation.may_still_spread(version)
                 };
-                let kept = watched.oracle.writes.iter().any(|write| write.version.key == key && keeps(write));
+                let writes = watched.oracle.writes.iter().map(|write| &write.version);
+                let kept = writes.chain(watched.oracle.initial.values()).any(|it| it.key == key && keeps(it));
                 prop_assert!(kept, "{stale:?} at {}", simulation.position());
             }
         }
@@ -205,6 +206,14 @@ fn the_ledger_judges_sessions_as_a_naive_reader_does() {
                     Verdict::Violated(_) => "violated",
                 };
                 prop_assert_eq!(said, expected, "{:?} of {}: {:?}", guarantee, client, verdict);
+                if watched.simulation.key_ids().all(|key| watched.oracle.is_sure_of(key)) {
+                    prop_assert_eq!(
+                        watched.ledger.observed(client, guarantee),
+                        (times, broken),
+                        "{:?}",
+                        guarantee
+                    );
+                }
             }
         }
         Ok(())

@@ -220,8 +220,7 @@ impl KeyLedger {
         };
         let held = forgotten.as_ref().unwrap_or(held);
         let includes = |record: &Record| {
-            held.contains(&record.version)
-                || held.all_versions().iter().any(|v| v.context.covers(record.version.dot))
+            held.contains(&record.version) || held.all_versions().iter().any(|v| v.covers(&record.version))
         };
         let conflicts = simulation.settings().conflict_resolution(self.key);
         // A counter or a set misses every update that it has not seen, however early.
@@ -233,26 +232,47 @@ impl KeyLedger {
             record.acked.is_some_and(|(ack, _)| ack <= acks) && !includes(record) && is_newer(record)
         };
         let mut missing: Vec<&Record> = self.records().filter(newer).collect();
-        missing.retain(|record| self.can_still_come(record, simulation));
+        missing.retain(|record| self.can_still_come(record, |heir| !includes(heir), simulation));
         missing.sort_by_key(|record| record.acked);
-        let (_, since) = missing.first()?.acked?;
-        let mut step: Vec<&Record> = Vec::new();
+        let initial = self.missing_initial(held).filter(|initial| self.is_initial_kept(initial, simulation));
+        let since = if initial.is_some() { SimTime::ZERO } else { missing.first()?.acked?.1 };
+        let missing = || initial.into_iter().chain(missing.iter().map(|record| &record.version));
+        let mut step: Vec<&Version> = Vec::new();
         let mut versions = 0;
-        for record in &missing {
-            if step.is_empty() || step.iter().any(|s| record.version.context.covers(s.version.dot)) {
+        for version in missing() {
+            if step.is_empty() || step.iter().any(|earlier| version.context.covers(earlier.dot)) {
                 versions += 1;
                 step.clear();
             }
-            step.push(record);
+            step.push(version);
         }
-        Some(Staleness { versions, since, missing: missing.iter().map(|r| r.version.id).collect() })
+        Some(Staleness { versions, since, missing: missing().map(|version| version.id).collect() })
+    }
+
+    /// The initial value, if `held` lacks it. Every written value is newer, but a counter or a set adds to it.
+    pub(in crate::check) fn missing_initial(&self, held: &KeyState) -> Option<&Arc<Version>> {
+        let is_empty = held.is_empty() && self.forgotten.is_none();
+        let lacks = held.as_crdt().map_or(is_empty, |state| !state.includes_initial_value());
+        self.initial.as_ref().filter(|_| lacks)
+    }
+
+    /// Whether anything still keeps the initial value, or a write that was made on top of it.
+    fn is_initial_kept(&self, initial: &Version, simulation: &Simulation) -> bool {
+        if simulation.settings().is_crdt(self.key) {
+            let mut states =
+                simulation.node_ids().filter_map(|node| simulation.held(node, self.key).as_crdt());
+            return states.any(|state| state.includes_initial_value());
+        }
+        let mut heirs = self.records().map(|record| &record.version).filter(|heir| heir.covers(initial));
+        is_kept(initial, simulation) || heirs.any(|heir| is_kept(heir, simulation))
     }
 
     /// Whether a write is newer than the one shown (SEMANTICS §1): it happened after that, or the two overlap in real
     /// time and it is what the replicas will agree on. Clocks have a say only where time itself has none.
     fn is_newer(&self, record: &Record, shown: &Version, conflicts: ConflictResolution) -> bool {
         let other = self.record(shown.id);
-        record.version.context.covers(shown.dot)
+        record.version.covers(shown)
+            || self.initial.as_ref().is_some_and(|initial| initial.id == shown.id)
             || other.is_some_and(|other| record.follows(other))
             || !other.is_some_and(|other| other.follows(record))
                 // Whichever a log has later was written on top of the other.
@@ -260,12 +280,17 @@ impl KeyLedger {
                 && !conflicts.prefers(shown, &record.version)
     }
 
-    /// Whether anything still keeps this write or, where it was superseded, one that was written on top of it.
-    fn can_still_come(&self, record: &Record, simulation: &Simulation) -> bool {
+    /// Whether anything still keeps this write or, where it was superseded, one that was written on top of it and that
+    /// the replica `lacks`, too.
+    fn can_still_come(
+        &self,
+        record: &Record,
+        lacks: impl Fn(&Record) -> bool,
+        simulation: &Simulation,
+    ) -> bool {
         let stands_for =
-            |heir: &&Record| heir.version.context.covers(record.version.dot) || heir.replaces(record);
-        let comes =
-            |record: &Record| is_kept(record, simulation) && !simulation.is_overruled(&record.version);
+            |heir: &&Record| (heir.version.covers(&record.version) || heir.replaces(record)) && lacks(heir);
+        let comes = |record: &Record| is_kept(&record.version, simulation);
         comes(record) || record.superseded && self.records().filter(stands_for).any(comes)
     }
 

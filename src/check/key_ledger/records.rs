@@ -4,7 +4,7 @@ use std::{borrow::Cow, collections::VecDeque, ops::ControlFlow, sync::Arc};
 
 use crate::{
     base::{KeyId, NodeId, NodeSet, RunPosition, SimTime, WriteId},
-    data::{CausalOrder, Version},
+    data::{CausalOrder, KeyState, Version},
 };
 
 use super::{
@@ -35,7 +35,7 @@ pub struct Staleness {
     pub versions: u64,
     /// When the first newer write was acknowledged.
     pub since: SimTime,
-    /// The newer writes, by order of acknowledgement.
+    /// The newer writes, by order of acknowledgement; the initial value comes first.
     pub missing: Vec<WriteId>,
 }
 
@@ -51,6 +51,8 @@ pub(super) const MAX_DEATHS: usize = 64;
 #[derive(Debug, Clone)]
 pub(in crate::check) struct KeyLedger {
     pub(in crate::check) key: KeyId,
+    /// The value at the beginning. It counts as acknowledged before the run began.
+    pub(in crate::check) initial: Option<Arc<Version>>,
     pub(super) open: VecDeque<Record>,
     pub(super) closed: Closed,
     pub(super) acks: u64,
@@ -106,10 +108,12 @@ impl KeyLedger {
     /// What a clone costs, in things of about fifty bytes.
     pub(in crate::check) const WEIGHT: usize = 4 * MAX_CLOSED;
 
-    pub(in crate::check) fn new(key: KeyId, nodes: usize, owners: Vec<NodeId>, content: u64) -> Self {
+    pub(in crate::check) fn new(key: KeyId, nodes: usize, owners: Vec<NodeId>, held: &KeyState) -> Self {
+        let content = held.digest();
         Self {
             common: (content, owners.len()),
             key,
+            initial: held.versions().first().cloned(),
             reading: 0,
             open: VecDeque::new(),
             closed: Closed::default(),

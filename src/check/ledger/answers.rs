@@ -1,8 +1,8 @@
 //! What clients were told, and what that says about the promises made to them.
 //!
 //! Reads that go back behind what their client knows, though the stamps are in order: last write wins can drop the later
-//! of two writes on its arrival (SEMANTICS §9). A client knows the order of what it wrote and read itself, and takes
-//! what others wrote in the order in which each of them did.
+//! of two writes on its arrival (SEMANTICS §9). A write is newer than another if its writer had written or read that
+//! one before, or if it was written on top of it. The order in which a client reads two writes makes neither newer.
 //!
 //! ```text
 //! one client     writes 1 ── writes 2 ── reads 1      its own write was dropped
@@ -190,15 +190,23 @@ impl Ledger {
         let record = |write: WriteId| self.keys[asked.key.index()].record(write);
         let found = record(found.id)?;
         let mine = || self.steps[usize::from(asked.client.0)].iter().filter(|step| step.key == asked.key);
+        let client = asked.client;
         // The found write itself, or one that its writer wrote later.
         let is_past = |write: WriteId| {
             write == found.version.id || record(write).is_some_and(|later| later.replaces(found))
         };
+        let had_read = |before: u64| {
+            mine().any(|other| other.did == Did::Read && other.answered < before && is_past(other.write))
+        };
+        let is_newer = |step: &Step, later: &Record| match step.did {
+            // The order of its reads proves nothing: one of them may have gone back itself.
+            Did::Read => later.version.covers(&found.version),
+            Did::Wrote => had_read(step.asked) || found.writer() == Some(client) && later.follows(found),
+        };
         let newer = |step: &&Step| {
-            let known_before = || mine().any(|other| other.answered < step.asked && is_past(other.write));
             step.answered < asked.at.step
                 && step.write != found.version.id
-                && (is_past(step.write) || known_before())
+                && record(step.write).is_some_and(|later| later.replaces(found) || is_newer(step, later))
         };
         let step = mine().filter(newer).max_by_key(|step| (step.did == Did::Wrote, step.answered))?;
         let guarantee = match step.did {

@@ -9,7 +9,7 @@ use crate::{
         Anomalies, Atomicity, Evidence, Loss, Record, SideAvailability, Staleness, Verdict,
         key_ledger::KeyLedger,
     },
-    data::{ConflictResolution, KeyState},
+    data::{ConflictResolution, KeyState, Version},
     sim::Simulation,
 };
 
@@ -72,6 +72,11 @@ impl Ledger {
         self.keys.get(key.index())?.record(write)
     }
 
+    /// The version that the preset gave `key` at the beginning. It has no record: no client wrote it.
+    pub fn initial_version(&self, key: KeyId) -> Option<&Version> {
+        self.keys.get(key.index())?.initial.as_deref()
+    }
+
     /// Like [`Self::record`], for any key.
     pub fn find(&self, write: WriteId) -> Option<&Record> {
         self.record(self.key_of(write)?, write)
@@ -111,7 +116,9 @@ impl Ledger {
 
     /// Whether no replica holds a write, but a message or a hint still does: it may come, or be lost.
     pub fn is_only_on_its_way(&self, key: KeyId, write: WriteId, simulation: &Simulation) -> bool {
-        let only = |record: &Record| !is_held(record, simulation) && is_on_its_way(record, simulation);
+        let only = |record: &Record| {
+            !is_held(&record.version, simulation) && is_on_its_way(&record.version, simulation)
+        };
         self.record(key, write).is_some_and(only)
     }
 
@@ -147,28 +154,27 @@ impl Ledger {
 /// Whether nobody holds a write any more and nobody will, though nothing was written on top of it.
 fn is_gone(record: &Record, simulation: &Simulation) -> bool {
     let by_log = simulation.settings().conflict_resolution(record.version.key).uses_log_order();
-    (by_log || !record.superseded) && !is_kept(record, simulation)
+    (by_log || !record.superseded) && !is_kept(&record.version, simulation)
 }
 
 /// Whether a replica, a message or a hint keeps it.
-pub(in crate::check) fn is_kept(record: &Record, simulation: &Simulation) -> bool {
-    is_held(record, simulation) || is_on_its_way(record, simulation)
+pub(in crate::check) fn is_kept(version: &Version, simulation: &Simulation) -> bool {
+    is_held(version, simulation) || is_on_its_way(version, simulation)
 }
 
 /// Whether a message or a hint keeps it.
-pub(super) fn is_on_its_way(record: &Record, simulation: &Simulation) -> bool {
-    simulation.may_still_spread(&record.version) || simulation.is_hinted(&record.version)
+pub(super) fn is_on_its_way(version: &Version, simulation: &Simulation) -> bool {
+    simulation.may_still_spread(version) || simulation.is_hinted(version)
 }
 
 /// Whether a replica holds it.
-fn is_held(record: &Record, simulation: &Simulation) -> bool {
-    simulation.node_ids().any(|node| holds(node, record, simulation))
+fn is_held(version: &Version, simulation: &Simulation) -> bool {
+    simulation.node_ids().any(|node| holds(node, version, simulation))
 }
 
 /// Whether this replica holds it. Where a primary orders the writes, a context is exact: what any replica's value was
 /// written on top of is not lost, and what none was is, even if a lost write was made on top of it.
-pub(super) fn holds(node: NodeId, record: &Record, simulation: &Simulation) -> bool {
-    let version = &record.version;
+pub(super) fn holds(node: NodeId, version: &Version, simulation: &Simulation) -> bool {
     let held = simulation.held(node, version.key);
     if simulation.settings().conflict_resolution(version.key).uses_log_order() {
         held.reflects(version, ConflictResolution::LogOrder)

@@ -188,8 +188,8 @@ impl Ledger {
             let key = KeyId::at(index);
             let owners: Vec<NodeId> = simulation.owners(key).collect();
             // A key enters the ledger before anything is written to it: all its replicas hold the same.
-            let content = owners.first().map_or(0, |node| simulation.held(*node, key).digest());
-            self.keys.push(KeyLedger::new(key, nodes, owners, content));
+            let held = owners.first().map_or(&KeyState::Empty, |node| simulation.held(*node, key));
+            self.keys.push(KeyLedger::new(key, nodes, owners, held));
         }
     }
 
@@ -279,11 +279,9 @@ impl Ledger {
                 }
                 self.written.push(version.key);
                 self.newest_written = version.id;
-                // A participant who joins is one client at every replica.
-                let hand = |client| client == ClientId(0) && simulation.scenario().has_no_clients();
                 let asked = self.open.get(*op).map(|asked| Asking {
                     client: asked.client,
-                    only_at: hand(asked.client).then_some(asked.node),
+                    only_at: simulation.is_keyboard(asked.client).then_some(asked.node),
                     at: asked.at.at,
                     acks: asked.acks,
                 });

@@ -50,6 +50,8 @@ impl Ledger {
         }
         let missed = staleness.missing.first().and_then(|write| self.record(asked.key, *write));
         let missed = missed.map(|record| (record.accepted, Arc::clone(&record.version), record.coordinator));
+        let initial = self.keys[asked.key.index()].initial.clone();
+        let initial = initial.filter(|initial| staleness.missing.contains(&initial.id));
         let (names, versions, since) = (simulation.names(), staleness.versions, staleness.since);
         let (client, node, key, asked_at, held) =
             (asked.client, asked.node, asked.key, asked.at.at, held.clone());
@@ -62,6 +64,7 @@ impl Ledger {
                     names.node(*coordinator),
                 ),
             });
+            let before = before.or_else(|| Some(Evidence::of_initial(&names.write(initial.as_ref()?))));
             let text = format!(
                 "{}, who asked {} at {asked_at}, read {}: {} behind",
                 names.client(client),

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use crate::{
     base::{KeyId, NodeId, RunPosition, SimTime, WriteId},
     check::{
-        Record,
         key_ledger::KeyLedger,
         order::{Breach, Deed, Lacked, Noted},
         reached::Reached,
@@ -156,7 +155,13 @@ pub(super) fn lacking(
     if reached.knows(node, deed.write) {
         return None;
     }
-    let Some(record) = keys[deed.key.index()].lacking(node, deed.write) else {
+    let ledger = &keys[deed.key.index()];
+    if ledger.initial.as_ref().is_some_and(|initial| initial.id == deed.write) {
+        let initial = ledger.missing_initial(simulation.held(node, deed.key));
+        let initial = initial.filter(|_| simulation.is_owner(node, deed.key));
+        return initial.map(|version| Lacked { version: Arc::clone(version), written: None });
+    }
+    let Some(record) = ledger.lacking(node, deed.write) else {
         // Who follows a log may give up what it had.
         if simulation.settings().protocol.has_no_leader() {
             reached.note(node, deed.write);
@@ -167,6 +172,6 @@ pub(super) fn lacking(
     let conflicts = simulation.settings().conflict_resolution(deed.key);
     let is_missing =
         simulation.is_owner(node, deed.key) && !simulation.held(node, deed.key).reflects(version, conflicts);
-    let Record { accepted, coordinator, .. } = *record;
-    is_missing.then(|| Lacked { version: version.without_dependencies(), accepted, coordinator })
+    let written = Some((record.accepted, record.coordinator));
+    is_missing.then(|| Lacked { version: version.without_dependencies(), written })
 }

@@ -3,9 +3,8 @@
 use std::sync::Arc;
 
 use crate::{
-    action::FailoverMode,
     base::{KeyId, NodeId, SimDuration, WriteId},
-    data::{ConflictResolution, KeyState, Version},
+    data::{KeyState, Version},
     protocol::{
         ProtocolMessage,
         primary::{
@@ -132,31 +131,6 @@ impl Simulation {
     pub fn promoted_after(&self, node: NodeId) -> Option<NodeId> {
         let group = self.member(node)?.group();
         self.primaries().find(|other| group.contains(other) && self.term(*other) > self.term(node))
-    }
-
-    /// True if every member will roll `write` back: a later primary leads a log without it, and no other
-    /// member can win any more. If members elect their primary, that is decided once a majority has an entry
-    /// of its term (Raft §5.4). If people promote the primary, it never is.
-    pub fn is_overruled(&self, write: &Version) -> bool {
-        let Some(policy) = self.settings().primary().filter(|policy| policy.regions.is_none()) else {
-            return false;
-        };
-        let Some(leader) = self.primaries().max_by_key(|node| self.term(*node)) else { return false };
-        let term = self.term(leader);
-        // An administrator promoted one of two, and the other has not heard of it.
-        if self.primaries().any(|other| other != leader && self.term(other) == term) {
-            return false;
-        }
-        let last_term = |node| self.member_state(node).map(|it| it.lineage.last_entry(it.offset).0);
-        let is_decided = match policy.failover {
-            FailoverMode::Manual => false,
-            FailoverMode::Monitors(_) => true,
-            FailoverMode::Members { .. } => {
-                let agreeing = self.node_ids().filter(|node| last_term(*node) >= Some(term)).count();
-                agreeing > self.nodes().len() / 2
-            }
-        };
-        is_decided && !self.held(leader, write.key).reflects(write, ConflictResolution::LogOrder)
     }
 
     /// True if this acknowledgement brings its receiver an offset that it does not know.

@@ -55,6 +55,8 @@ pub(super) struct Read {
 #[derive(Debug, Default)]
 pub(super) struct Oracle {
     pub(super) writes: Vec<Write>,
+    /// What the replicas held before the run began.
+    pub(super) initial: BTreeMap<KeyId, Arc<Version>>,
     pub(super) asked: BTreeMap<OperationId, (ClientId, SimTime, u64)>,
     pub(super) answered: BTreeSet<OperationId>,
     pub(super) reads: BTreeMap<OperationId, Read>,
@@ -109,6 +111,12 @@ impl Write {
 }
 
 impl Oracle {
+    pub(super) fn new(start: &Simulation) -> Self {
+        let held = start.key_ids().flat_map(|key| start.node_ids().map(move |node| start.held(node, key)));
+        let initial = held.flat_map(KeyState::versions).map(|version| (version.key, Arc::clone(version)));
+        Self { initial: initial.collect(), ..Self::default() }
+    }
+
     #[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
     pub(super) fn watch(
         &mut self,
@@ -271,7 +279,7 @@ impl Oracle {
     }
 
     /// Whether the client knows something newer than the one version that it found, whatever the stamps say: it wrote
-    /// or read it since it knew of this one, or of what this one's writer wrote later.
+    /// since it knew of this one, or it read what was written on top of this one, or later by this one's writer.
     pub(super) fn goes_back(
         &self,
         client: ClientId,
@@ -292,9 +300,13 @@ impl Oracle {
         let steps: Vec<(bool, WriteId, u64, u64)> = wrote.chain(read).collect();
         let is_past =
             |id: WriteId| id == found.version.id || write_of(id).is_some_and(|later| later.knows(found));
-        let newer = steps.iter().filter(|(_, id, from, until)| {
+        let on_top =
+            |id: WriteId| write_of(id).is_some_and(|it| it.version.context.covers(found.version.dot));
+        let newer = steps.iter().filter(|(own, id, from, until)| {
             let known = || steps.iter().any(|(_, other, _, done)| done < from && is_past(*other));
-            *until < asked && *id != found.version.id && (is_past(*id) || known())
+            *until < asked
+                && *id != found.version.id
+                && (is_past(*id) || if *own { known() } else { on_top(*id) })
         });
         let own = newer.map(|(own, ..)| *own).max()?;
         Some(if own { SessionGuarantee::ReadYourWrites } else { SessionGuarantee::MonotonicReads })
@@ -352,7 +364,8 @@ impl Oracle {
             .filter(|w| comes(w))
             .collect();
         newer.sort_by_key(|w| w.acked);
-        let since = newer.first()?.acked?.1;
+        let misses_initial = self.misses_initial(key, held, simulation);
+        let since = if misses_initial { SimTime::ZERO } else { newer.first()?.acked?.1 };
         // Writes concurrent with all of the step so far belong to it.
         let mut steps: Vec<Vec<&Write>> = Vec::new();
         for write in newer {
@@ -362,7 +375,19 @@ impl Oracle {
                 None => steps.push(vec![write]),
             }
         }
-        Some((steps.len() as u64, since))
+        Some((steps.len() as u64 + u64::from(misses_initial), since))
+    }
+
+    /// The value at the beginning counts like a write that was acknowledged then, and that all others were made on top of.
+    fn misses_initial(&self, key: KeyId, held: &KeyState, simulation: &Simulation) -> bool {
+        let Some(initial) = self.initial.get(&key) else { return false };
+        let has = |held: &KeyState| held.as_crdt().map_or(!held.is_empty(), |it| it.includes_initial_value());
+        let writes = self.writes.iter().map(|write| &write.version).filter(|version| version.key == key);
+        let travels =
+            |version: &Arc<Version>| simulation.may_still_spread(version) || simulation.is_hinted(version);
+        let is_kept = simulation.node_ids().any(|node| has(simulation.held(node, key)))
+            || !simulation.settings().is_crdt(key) && writes.chain([initial]).any(travels);
+        !has(held) && is_kept
     }
 
     /// Acknowledged, not written upon, and nowhere to be found.

@@ -131,12 +131,13 @@ impl Ledger {
             }
             let ledger = &keys[key.index()];
             let Some(record) = ledger.suspected(*write, simulation) else { return false };
-            let holds = |node: &NodeId| holds(*node, record, simulation);
+            let holds = |node: &NodeId| holds(*node, &record.version, simulation);
             // Mostly it is where it was.
             let known = if let Refuge::Replica(node) = suspect.refuge { Some(node) } else { None };
             let holder = known.filter(holds).or_else(|| simulation.node_ids().find(holds));
             suspect.refuge = holder.map_or(Refuge::Elsewhere, Refuge::Replica);
-            let remains = holder.is_some() || record.acked.is_none() || is_on_its_way(record, simulation);
+            let remains =
+                holder.is_some() || record.acked.is_none() || is_on_its_way(&record.version, simulation);
             if !remains {
                 lost.push(obituary(record, ledger, at, simulation));
             }
