@@ -10,7 +10,7 @@ use laggard::{
         WriteOutcomeCounts,
         history::{History, HistoryOutcome},
         linear::{self, Budget},
-        run_history::{RunHistory, Unmodelled},
+        run_history::{Point, RunHistory, Unmodelled},
     },
     data::{CausalOrder, ConflictResolution, Value, Version},
     lab::{self, Timeline},
@@ -68,6 +68,17 @@ fn judged_by_values(history: &RunHistory, simulation: &Simulation) -> Result<boo
     refused.map_or(Ok(false), Err)
 }
 
+/// Whether a client began a write at an instant at which both it and another client had ended something. The order of
+/// lines then says more than the run does.
+fn has_write_in_a_busy_instant(history: &RunHistory) -> bool {
+    let all = || history.operations.iter();
+    all().filter(|write| matches!(*write.act, KeyOperation::Write { .. })).any(|write| {
+        let touches = |at: Point| at.at.at == write.invoked.at.at && at.order < write.invoked.order;
+        let ended = || all().filter(|other| other.returned.is_some_and(touches));
+        ended().any(|other| other.client == write.client) && ended().any(|other| other.client != write.client)
+    })
+}
+
 #[test]
 fn where_every_value_is_written_once_the_live_verdict_is_that_of_the_judge_of_histories() {
     let seen = std::cell::Cell::new([0; 2]);
@@ -99,7 +110,8 @@ fn where_every_value_is_written_once_the_live_verdict_is_that_of_the_judge_of_hi
         let leaves_out = judged.is_some_and(|judged| {
             matches!(judged.verdict, Verdict::Unknown(_)) || judged.says.contains("could not be judged")
         });
-        let agree = broken.ok().is_none_or(|broken| broken == says_so);
+        let agree = broken.ok().is_none_or(|broken| broken == says_so)
+            || has_write_in_a_busy_instant(timeline.history());
         prop_assert!(agree || !says_so && leaves_out, "{judged:#?}");
         let mut counts = seen.get();
         counts[usize::from(says_so)] += 1;
@@ -153,7 +165,9 @@ fn the_models_stand_in_their_order_of_strength_and_agree_with_the_judge_of_histo
             }
         }
         let signs = MODELS.map(|subject| sign(&verdicts(&mut judge, &timeline), subject));
-        if judged_by_values(timeline.history(), timeline.simulation()) == Ok(true) {
+        if judged_by_values(timeline.history(), timeline.simulation()) == Ok(true)
+            && !has_write_in_a_busy_instant(timeline.history())
+        {
             prop_assert_eq!(signs[3], -1);
         }
         let mut counts = seen.get();

@@ -34,7 +34,7 @@ struct AtomicityPrefix<'a> {
 /// Decides whether `calls`, all on one key, are k-atomic; tries at most `steps` writes.
 pub(crate) fn atomic(calls: &[RegisterOperation], k: usize, steps: u64) -> OrderSearchResult {
     let mut by_invocation: Vec<usize> = (0..calls.len()).collect();
-    by_invocation.sort_by_key(|call| calls[*call].invoked);
+    by_invocation.sort_by_key(|call| calls[*call].earliest());
     let mut prefix = AtomicityPrefix {
         calls,
         by_invocation,
@@ -87,18 +87,28 @@ impl AtomicityPrefix<'_> {
         }
     }
 
-    /// Operations that may come next: none of those still to come returned before they were invoked.
+    /// Operations that may come next: none of those still to come precedes them, in real time or in their session.
     fn candidates(&self) -> Vec<usize> {
+        let to_come = || self.by_invocation[self.done_prefix..].iter().filter(|call| !self.done[**call]);
         let mut open = Vec::new();
         let mut over = u64::MAX;
-        for call in self.by_invocation[self.done_prefix..].iter().filter(|call| !self.done[**call]) {
-            if self.calls[*call].invoked > over {
+        for call in to_come() {
+            if self.calls[*call].earliest() > over {
                 break;
             }
             over = over.min(self.calls[*call].returned.unwrap_or(u64::MAX));
             open.push(*call);
         }
-        open.retain(|call| self.calls[*call].invoked <= over);
+        let waits_for_session = |call: &RegisterOperation| {
+            let others = to_come().map(|other| &self.calls[*other]);
+            others
+                .take_while(|other| other.earliest() < call.invoked)
+                .any(|other| other.precedes_in_session(call))
+        };
+        open.retain(|call| {
+            let call = &self.calls[*call];
+            call.earliest() <= over && (call.slack == 0 || !waits_for_session(call))
+        });
         open
     }
 }

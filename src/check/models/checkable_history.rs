@@ -1,7 +1,7 @@
 //! The part of a run's history that models of registers can judge, and verdicts in words. The evidence is one line for
 //! each operation, with its position, and one sentence for why they are a violation.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     ConsistencyModel, OrderSearchResult, RegisterAction, RegisterHistory, RegisterOperation, atomic,
@@ -13,7 +13,7 @@ use crate::{
         Evidence, PropertyVerdict, Verdict, VerdictSubject,
         history::HistoryOutcome,
         pluralize,
-        run_history::{RunHistory, RunOperation},
+        run_history::{FirstReturns, RunHistory, RunOperation, writer_at},
         summary::skipped_text,
     },
     data::{Value, ValueKind},
@@ -32,8 +32,8 @@ pub(super) const STEPS_TO_SHRINK: u64 = 500;
 pub(super) struct CheckableHistory<'a> {
     pub(super) simulation: &'a Simulation,
     pub(super) calls: Vec<RegisterOperation>,
-    /// For each of `calls`.
-    pub(super) operations: Vec<&'a RunOperation>,
+    /// For each of `calls`; `None` for the write of an initial value.
+    operations: Vec<Option<&'a RunOperation>>,
     /// For each of `calls`: its number among all operations of the run.
     pub(super) numbers: Vec<u64>,
     /// How many operations cannot be judged: on counters and sets, and reads of siblings, of forgotten writes or of
@@ -41,23 +41,39 @@ pub(super) struct CheckableHistory<'a> {
     pub(super) unjudged: u64,
     /// How many operations are no longer remembered.
     pub(super) forgotten: u64,
-    /// The first read that found nothing although the key had a value at the beginning and was never deleted.
-    pub(super) vanished: Option<&'a RunOperation>,
 }
 
 impl<'a> CheckableHistory<'a> {
     /// Adds every operation on a value. Returns the index of each write.
-    fn collect(&mut self, history: &'a RunHistory) -> BTreeMap<WriteId, usize> {
+    fn collect(&mut self, history: &'a RunHistory, missed: &BTreeSet<KeyId>) -> BTreeMap<WriteId, usize> {
         let mut writes = BTreeMap::new();
+        // Initial values have the first ids. One that a read missed is a write before all others, in a session of its own.
+        for (id, (key, _)) in (0..).zip(&self.simulation.scenario().initial) {
+            if missed.contains(key) {
+                writes.insert(WriteId(id), self.calls.len());
+                self.calls.push(RegisterOperation {
+                    session: u32::MAX - id,
+                    key: key.0,
+                    action: RegisterAction::Write,
+                    invoked: 0,
+                    returned: Some(0),
+                    slack: 0,
+                    writer: 0,
+                });
+                self.operations.push(None);
+                self.numbers.push(0);
+            }
+        }
+        let first = FirstReturns::of(history);
         for (number, operation) in (self.forgotten..).zip(history.operations.iter()) {
             if let (KeyOperation::Write { .. }, Some(id)) = (&*operation.act, operation.write())
                 && operation.outcome() != HistoryOutcome::Fail
             {
                 writes.insert(id, self.calls.len());
-                self.push(number, operation, RegisterAction::Write);
+                self.push(number, operation, RegisterAction::Write, &first);
             } else if *operation.act == KeyOperation::Read && operation.outcome() == HistoryOutcome::Ok {
                 // The write that it read is looked up once all writes are known.
-                self.push(number, operation, RegisterAction::Read(None));
+                self.push(number, operation, RegisterAction::Read(None), &first);
             }
         }
         writes
@@ -72,32 +88,30 @@ impl<'a> CheckableHistory<'a> {
             numbers: Vec::new(),
             unjudged: 0,
             forgotten,
-            vanished: None,
         };
-        let writes = checkable.collect(history);
-        let has_first_value =
-            |key: KeyId| simulation.scenario().initial.iter().any(|(other, _)| *other == key);
-        let mut keep = vec![true; checkable.calls.len()];
         let deleted = first_deletes(history);
-        let is_deleted = |operation: &RunOperation| {
-            let delete = deleted.get(&operation.key);
-            delete.is_some_and(|delete| operation.returned.is_none_or(|returned| returned.at >= *delete))
+        // Nothing is the value before the first write, unless a delete, known or forgotten, may have left it. A delete
+        // that the replicas accepted later did not.
+        let found_no_write = |read: &RunOperation| {
+            let delete = deleted.get(&read.key);
+            matches!(&read.answer, Some(sim::OperationOutcome::Found(held)) if held.is_empty())
+                && forgotten == 0
+                && delete.is_none_or(|delete| read.returned.is_some_and(|returned| returned.at < *delete))
         };
+        let is_register =
+            |key: KeyId| matches!(simulation.settings().kind(key), ValueKind::Value | ValueKind::Register(_));
+        let missed = history.operations.iter().filter(|read| found_no_write(read)).map(|read| read.key);
+        let writes = checkable.collect(history, &missed.filter(|key| is_register(*key)).collect());
+        let mut keep = vec![true; checkable.calls.len()];
         for (index, operation) in checkable.operations.iter().enumerate() {
-            let kind = simulation.settings().kind(operation.key);
-            let is_register = matches!(kind, ValueKind::Value | ValueKind::Register(_));
+            let Some(operation) = operation else { continue };
+            let is_register = is_register(operation.key);
             let Some(sim::OperationOutcome::Found(held)) = &operation.answer else {
                 keep[index] = is_register;
                 continue;
             };
             let source = match held.versions() {
-                // Nothing is the value at the beginning, unless a delete, known or forgotten, may have left it. A delete
-                // that the replicas accepted later did not.
-                [] if forgotten == 0 && !is_deleted(operation) => {
-                    let had_one = is_register && has_first_value(operation.key);
-                    checkable.vanished = checkable.vanished.or(had_one.then_some(*operation));
-                    (!had_one).then_some(None)
-                }
+                [] if found_no_write(operation) => Some(None),
                 [one] => match writes.get(&one.id) {
                     Some(write) => Some(u32::try_from(*write).ok()),
                     // A value without a write was there at the beginning.
@@ -121,17 +135,33 @@ impl<'a> CheckableHistory<'a> {
         checkable
     }
 
-    fn push(&mut self, number: u64, operation: &'a RunOperation, action: RegisterAction) {
+    fn push(
+        &mut self,
+        number: u64,
+        operation: &'a RunOperation,
+        action: RegisterAction,
+        first: &FirstReturns,
+    ) {
         let known = operation.outcome() == HistoryOutcome::Ok;
+        // Moment 0 belongs to the initial values.
         self.calls.push(RegisterOperation {
             session: u32::from(operation.client.0),
             key: operation.key.0,
             action,
-            invoked: operation.invoked.order,
-            returned: operation.returned.filter(|_| known).map(|at| at.order),
+            invoked: operation.invoked.order + 1,
+            returned: operation.returned.filter(|_| known).map(|at| at.order + 1),
+            slack: operation.invoked.order - first.earliest(operation),
+            writer: writer_at(operation, self.simulation).map_or(0, |node| u32::from(node.0)),
         });
-        self.operations.push(operation);
+        self.operations.push(Some(operation));
         self.numbers.push(number);
+    }
+
+    /// True if linearizable keys make the whole history linearizable. Touching writes to several keys may have an order
+    /// on each key, and none that all their sessions agree with.
+    pub(super) fn is_compositional(&self) -> bool {
+        self.calls.iter().all(|call| call.slack == 0)
+            || self.calls.windows(2).all(|pair| pair[0].key == pair[1].key)
     }
 
     /// Which of the three guarantees that make up PRAM is broken by operations that break PRAM.
@@ -191,19 +221,24 @@ impl<'a> CheckableHistory<'a> {
         judged
     }
 
-    pub(super) fn operations(&self, indices: &[u32]) -> Vec<&'a RunOperation> {
-        indices.iter().map(|index| self.operations[*index as usize]).collect()
+    fn operations(&self, indices: &[u32]) -> impl Iterator<Item = &'a RunOperation> {
+        indices.iter().filter_map(|index| self.operations[*index as usize])
     }
 
-    /// A violation, located where the last of the operations returned.
-    pub(super) fn violated(
-        &self,
-        subject: VerdictSubject,
-        operations: &[&RunOperation],
-        says: String,
-    ) -> PropertyVerdict {
-        let last = operations.iter().filter_map(|it| Some((it.returned?, *it.contacts.first()?))).max();
-        let evidence = operations.iter().take(MAX_LINES).map(|it| evidence(it, self.simulation)).collect();
+    fn evidence(&self, index: u32) -> Option<Evidence> {
+        if let Some(operation) = self.operations[index as usize] {
+            return Some(evidence(operation, self.simulation));
+        }
+        let key = KeyId(self.calls[index as usize].key);
+        let (id, (_, value)) = (0..).zip(&self.simulation.scenario().initial).find(|(_, it)| it.0 == key)?;
+        Some(Evidence::of_initial(&format!("{}={value} ({})", self.simulation.names().key(key), WriteId(id))))
+    }
+
+    /// A violation by these of `calls`, located where the last of them returned.
+    pub(super) fn violated(&self, subject: VerdictSubject, indices: &[u32], says: String) -> PropertyVerdict {
+        let last =
+            self.operations(indices).filter_map(|it| Some((it.returned?, *it.contacts.first()?))).max();
+        let evidence = indices.iter().take(MAX_LINES).filter_map(|index| self.evidence(*index)).collect();
         PropertyVerdict {
             location: Some(last.map_or((self.simulation.position(), NodeId(0)), |(at, node)| (at.at, node))),
             ..PropertyVerdict::new(subject, Verdict::Violated(evidence), says)
@@ -211,10 +246,10 @@ impl<'a> CheckableHistory<'a> {
     }
 
     /// Explains why the operations break the model.
-    pub(super) fn violation_text(&self, model: ConsistencyModel, operations: &[&RunOperation]) -> String {
+    pub(super) fn violation_text(&self, model: ConsistencyModel, indices: &[u32]) -> String {
         let names = self.simulation.names();
         let mut readers: Vec<&str> = Vec::new();
-        for operation in operations.iter().filter(|operation| *operation.act == KeyOperation::Read) {
+        for operation in self.operations(indices).filter(|operation| *operation.act == KeyOperation::Read) {
             let name = names.client(operation.client);
             if !readers.contains(&name) {
                 readers.push(name);

@@ -124,7 +124,7 @@ impl ConsistencyChecker {
         let is_linearizable = |judged: &PropertyVerdict| {
             judged.subject == VerdictSubject::Linearizable && judged.verdict == Verdict::Holds
         };
-        if judged.iter().any(is_linearizable) {
+        if judged.iter().any(is_linearizable) && checkable.is_compositional() {
             // The strongest model holds, so the weaker ones do.
             for weaker in judged.iter_mut().filter(|judged| is_model(judged)) {
                 if matches!(weaker.verdict, Verdict::Unknown(_)) {
@@ -136,7 +136,7 @@ impl ConsistencyChecker {
         // A violation of a weaker model is one of the strongest, however long the search for that would take.
         let weaker = judged.iter().rfind(|judged| is_model(judged) && is_violated(judged)).cloned();
         for strongest in judged.iter_mut().filter(|judged| judged.subject == VerdictSubject::Linearizable) {
-            if let (Some(weaker), Verdict::Unknown(_)) = (&weaker, &strongest.verdict) {
+            if let (Some(weaker), Verdict::Unknown(_) | Verdict::Holds) = (&weaker, &strongest.verdict) {
                 *strongest = PropertyVerdict { subject: VerdictSubject::Linearizable, ..weaker.clone() };
                 self.violations.push(strongest.clone());
             }
@@ -187,9 +187,8 @@ impl ConsistencyChecker {
                         decide(&calls.all, model, STEPS_TO_SHRINK) == OrderSearchResult::NoOrder
                     };
                     evidence = calls.evidence(violated);
-                    let operations = checkable.operations(&evidence);
-                    let says = checkable.violation_text(model, &operations);
-                    let judged = checkable.violated(VerdictSubject::Model(model), &operations, says);
+                    let says = checkable.violation_text(model, &evidence);
+                    let judged = checkable.violated(VerdictSubject::Model(model), &evidence, says);
                     if model == ConsistencyModel::Pram {
                         let subject = VerdictSubject::Guarantee(checkable.violated_guarantee(&evidence));
                         self.violations.push(PropertyVerdict { subject, ..judged.clone() });
@@ -242,16 +241,10 @@ impl ConsistencyChecker {
             Err(UnknownAtomicity::Larger) => true,
             Err(UnknownAtomicity::Exhausted { on }) => on > 1,
         };
-        let violation = if let Some((_, _, calls)) = keys.iter().find(|(_, k, _)| needs_more(*k)) {
+        if let Some((_, _, calls)) = keys.iter().find(|(_, k, _)| needs_more(*k)) {
             let evidence = CheckableHistory::minimal_evidence(calls, 1);
             let says = "no order of these, each between its question and its answer, explains the reads";
-            Some((checkable.operations(&evidence), says))
-        } else {
-            let says = "it had a value from the beginning, and nobody had deleted it";
-            checkable.vanished.map(|read| (vec![read], says))
-        };
-        if let Some((operations, says)) = violation {
-            let judged = checkable.violated(VerdictSubject::Linearizable, &operations, says.into());
+            let judged = checkable.violated(VerdictSubject::Linearizable, &evidence, says.into());
             self.violations.push(judged.clone());
             return judged;
         }
@@ -286,6 +279,6 @@ impl ConsistencyChecker {
                 format!("k > {ruled_out}: in no order does {reads} return one of the last {ruled_out} writes")
             }
         };
-        checkable.violated(subject, &checkable.operations(&evidence), says)
+        checkable.violated(subject, &evidence, says)
     }
 }

@@ -26,6 +26,10 @@ pub(crate) struct RegisterOperation {
     pub(crate) invoked: u64,
     /// `None`: the outcome is unknown. A write may then take effect at any later time, or never; a read tells nothing.
     pub(crate) returned: Option<u64>,
+    /// It is concurrent with the operations of other sessions that returned at most this long before its invocation.
+    pub(crate) slack: u64,
+    /// Within the slack, two writes of one session have an order only if they have the same writer.
+    pub(crate) writer: u32,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -49,14 +53,16 @@ impl RegisterOperation {
         self.action == RegisterAction::Write
     }
 
-    /// True if it returned before the other was invoked.
-    pub(crate) fn is_before(&self, other: &Self) -> bool {
-        self.returned.is_some_and(|returned| returned < other.invoked)
+    /// It follows every operation that returned before this moment.
+    pub(crate) fn earliest(&self) -> u64 {
+        self.invoked - self.slack
     }
 
-    /// The same, within one session.
+    /// True if both belong to one session, and this one comes first in it.
     pub(crate) fn precedes_in_session(&self, other: &Self) -> bool {
-        self.session == other.session && self.is_before(other)
+        let is_apart = self.is_write() && self.writer != other.writer;
+        let begin = if is_apart { other.earliest() } else { other.invoked };
+        self.session == other.session && self.returned.is_some_and(|returned| returned < begin)
     }
 
     /// The operation as known at `now`: `None` if not yet invoked, of unknown outcome if not yet returned.

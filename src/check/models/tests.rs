@@ -38,7 +38,7 @@ fn have_orders(calls: &[RegisterOperation], happened: &[usize], kept: Kept) -> b
     for a in happened {
         for b in happened {
             base[*a][*b] = match kept {
-                Kept::RealTime => calls[*a].is_before(&calls[*b]),
+                Kept::RealTime => calls[*a].returned.is_some_and(|at| at < calls[*b].invoked),
                 Kept::Model(_) => calls[*a].precedes_in_session(&calls[*b]),
             };
         }

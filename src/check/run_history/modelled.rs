@@ -9,10 +9,13 @@
 //!
 //! What a key holds at first is written by a process of its own before anything else, so that the history is whole.
 //! A conditional write that was done is a write. A read without an answer did nothing: it failed.
+//!
+//! The order of lines stands for time. So a write is invoked as early within its instant as its own client allows: then it
+//! overlaps the operations that it only touches. Lines cannot say that of two clients who both do several things at one instant.
 
 use std::{collections::BTreeMap, fmt, sync::Arc};
 
-use super::{RunHistory, RunOperation};
+use super::{FirstReturns, RunHistory, RunOperation, writer_at};
 use crate::{
     action::KeyOperation,
     base::{ClientId, KeyId, OperationId, SimTime},
@@ -92,7 +95,8 @@ impl RunHistory {
             .map(|operation| draft(operation, model, simulation))
             .collect::<Result<_, _>>()?;
         let first = first_values(&operations, model, simulation);
-        let (processes, threads) = processes(&operations, u64::from(!first.is_empty()));
+        let invocations = invocations(&operations, &FirstReturns::of(self), simulation);
+        let (processes, threads) = processes(&operations, &invocations, u64::from(!first.is_empty()));
         let in_pairs = |id: KeyId, value: HistoryValue| match key {
             Some(_) => value,
             None => HistoryValue::List(vec![HistoryValue::text(&simulation.keys()[id.index()]), value]),
@@ -112,8 +116,8 @@ impl RunHistory {
                 });
             }
         }
-        for (Draft { operation, function, argument, result, outcome }, process) in
-            drafts.into_iter().zip(processes)
+        for (Draft { operation, function, argument, result, outcome }, (process, order)) in
+            drafts.into_iter().zip(processes.into_iter().zip(invocations))
         {
             let event = |point: super::Point, kind, value| Event {
                 order: Some(point.order),
@@ -124,17 +128,16 @@ impl RunHistory {
                 value: in_pairs(operation.key, value),
                 op: Some(operation.op),
             };
-            events.push(event(operation.invoked, Phase::Invoke, argument));
+            events.push(event(super::Point { order, ..operation.invoked }, Phase::Invoke, argument));
             events.extend(operation.returned.map(|at| event(at, Phase::Return(outcome), result)));
         }
-        events.sort_by_key(|event| event.order);
+        events.sort_by_key(|event| (event.order, event.op.is_some() && event.kind != Phase::Invoke));
         Ok(Modelled { model, events })
     }
 }
 
 impl Modelled {
-    /// Its operations. What happens at one instant happens one after the other, in the order of the run; lines are
-    /// numbers of events, from 1.
+    /// Its operations. Lines are numbers of events, from 1, and stand for time.
     pub fn recorded(&self) -> Vec<RecordedOperation> {
         let mut operations: Vec<RecordedOperation> = Vec::new();
         let mut open: BTreeMap<u64, usize> = BTreeMap::new();
@@ -268,12 +271,30 @@ fn first_values(
     first
 }
 
+/// For each operation: the number of the event before which it is invoked.
+fn invocations(operations: &[&RunOperation], first: &FirstReturns, simulation: &Simulation) -> Vec<u64> {
+    // By client: its returns, each with the replica at which it counted as a writer of its own.
+    let mut returns = BTreeMap::new();
+    for operation in operations {
+        let writer = writer_at(operation, simulation);
+        returns.extend(operation.returned.map(|returned| ((operation.client, returned.order), writer)));
+    }
+    let invocation = |operation: &&RunOperation| {
+        let (client, earliest) = (operation.client, first.earliest(operation));
+        let writer = writer_at(operation, simulation);
+        let mut own = returns.range((client, earliest)..(client, operation.invoked.order));
+        own.rfind(|(_, other)| other.is_none() || **other == writer)
+            .map_or(earliest, |((_, order), _)| order + 1)
+    };
+    operations.iter().map(invocation).collect()
+}
+
 /// Each operation's process, and how many threads there are, `more` included: one for what the keys hold at first.
-fn processes(operations: &[&RunOperation], more: u64) -> (Vec<u64>, u64) {
+fn processes(operations: &[&RunOperation], invocations: &[u64], more: u64) -> (Vec<u64>, u64) {
     let mut threads: Vec<Thread> = Vec::new();
     let mut places = Vec::with_capacity(operations.len());
-    for operation in operations {
-        let (client, invoked) = (operation.client, operation.invoked.order);
+    for (operation, &invoked) in operations.iter().zip(invocations) {
+        let client = operation.client;
         let idle =
             |thread: &Thread| thread.client == client && thread.free.is_some_and(|free| free < invoked);
         let place = threads.iter().position(idle).unwrap_or(threads.len());

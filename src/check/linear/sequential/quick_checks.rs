@@ -221,6 +221,8 @@ fn register_operations(combined: &CombinedHistory) -> Vec<(RegisterOperation, bo
             action: action.unwrap_or(RegisterAction::Write),
             invoked: op.invoked,
             returned: op.returned,
+            slack: 0,
+            writer: 0,
         };
         (operation, action.is_some())
     };

@@ -11,7 +11,7 @@ fn by_definition(calls: &[RegisterOperation], k: usize) -> bool {
         }
         for place in 0..left.len() {
             let call = left[place];
-            if left.iter().any(|other| calls[*other].is_before(&calls[call])) {
+            if left.iter().any(|other| calls[*other].returned.is_some_and(|at| at < calls[call].invoked)) {
                 continue;
             }
             let wrote = match calls[call].action {
@@ -70,6 +70,8 @@ fn history(dice: &mut Dice) -> Vec<RegisterOperation> {
             action: did,
             invoked: now,
             returned: known.then(|| now + dice.below(4)),
+            slack: 0,
+            writer: 0,
         }
     });
     calls.collect()
@@ -120,6 +122,8 @@ fn a_read_two_writes_behind_needs_three() {
         action: RegisterAction::Write,
         invoked,
         returned: Some(invoked + 1),
+        slack: 0,
+        writer: 0,
     };
     let read = |source: u32| RegisterOperation {
         session: 1,
@@ -127,6 +131,8 @@ fn a_read_two_writes_behind_needs_three() {
         action: RegisterAction::Read(Some(source)),
         invoked: 10,
         returned: Some(11),
+        slack: 0,
+        writer: 0,
     };
     let writes = [write(0), write(2), write(4)];
     for (source, k) in [(2, 1), (1, 2), (0, 3)] {

@@ -24,6 +24,8 @@ fn calls(text: &str) -> Vec<RegisterOperation> {
             action: did,
             invoked: invoked.parse().expect("a moment"),
             returned: returned.parse().ok(),
+            slack: 0,
+            writer: 0,
         });
     }
     calls

@@ -27,7 +27,7 @@ fn history(dice: &mut Dice) -> Vec<RegisterOperation> {
                 writes.get(usize::try_from(dice.below(4)).unwrap_or(0)).or(writes.last()).copied(),
             ),
         };
-        calls.push(RegisterOperation { session, key, action: did, invoked, returned });
+        calls.push(RegisterOperation { session, key, action: did, invoked, returned, slack: 0, writer: 0 });
     }
     calls
 }

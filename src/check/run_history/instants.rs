@@ -1,0 +1,46 @@
+//! The order of operations that touch: one ends at the instant at which the other begins.
+//!
+//! ```text
+//! the later one is    it comes after                    so it agrees with
+//! a read              every operation that has ended    "stale": it must return each acknowledged write
+//! a write             those of its own client only      "newer": writes at the same instant are concurrent
+//! ```
+//!
+//! In a preset without clients, the user's writes at different replicas count as those of different clients.
+
+use std::collections::BTreeMap;
+
+use super::{RunHistory, RunOperation};
+use crate::{
+    action::KeyOperation,
+    base::{NodeId, SimTime},
+    sim::Simulation,
+};
+
+/// For each instant: the number of the first return at it.
+pub(in crate::check) struct FirstReturns(BTreeMap<SimTime, u64>);
+
+impl FirstReturns {
+    pub(in crate::check) fn of(history: &RunHistory) -> Self {
+        let mut first = BTreeMap::new();
+        for returned in history.operations.iter().filter_map(|operation| operation.returned) {
+            let known = first.entry(returned.at.at).or_insert(returned.order);
+            *known = returned.order.min(*known);
+        }
+        Self(first)
+    }
+
+    /// The operation comes after all that returned before this number, also those of other clients.
+    pub(in crate::check) fn earliest(&self, operation: &RunOperation) -> u64 {
+        let invoked = operation.invoked;
+        let first =
+            self.0.get(&invoked.at.at).filter(|_| matches!(*operation.act, KeyOperation::Write { .. }));
+        first.map_or(invoked.order, |first| invoked.order.min(*first))
+    }
+}
+
+/// The replica at which a client wrote, if it counts as another writer at each replica.
+pub(in crate::check) fn writer_at(operation: &RunOperation, simulation: &Simulation) -> Option<NodeId> {
+    let is_write = matches!(*operation.act, KeyOperation::Write { .. });
+    operation.contacts.last().copied().filter(|_| is_write && simulation.is_keyboard(operation.client))
+}
