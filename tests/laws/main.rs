@@ -101,6 +101,8 @@
 //! regions      one table in several regions: converging, and what each level of a read promises
 //! chain        chain replication: linearizable whatever dies, and nothing acknowledged is lost
 //! verdicts     live verdicts on models, k and fates, against naive readings of the same run
+//! instants     operations that touch at one instant, against a search through all their orders
+//! revisions    CouchDB's winners and conflicts, against trees of revisions that are spelled out
 //! experiments  what is said to mend or to have prevented something does, and nothing that does is left out
 //! unchanged    every preset and a hundred random sessions go as they went before
 //! bounded      nothing grows with the length of a run
@@ -120,6 +122,7 @@ mod experiments;
 mod generate;
 mod going_back;
 mod honesty;
+mod instants;
 mod joining;
 mod linearizable;
 mod merging;
@@ -131,6 +134,7 @@ mod randomness;
 mod regions;
 mod replay;
 mod replication;
+mod revisions;
 #[path = "../support/runs.rs"]
 mod runs;
 mod saved;

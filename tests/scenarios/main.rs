@@ -15,6 +15,7 @@ mod regions;
 mod sessions;
 mod stories;
 mod support;
+mod verdicts;
 
 #[test]
 fn every_scenario_is_found_by_its_number() {

@@ -1,0 +1,7 @@
+title: CouchDB
+system: couchdb
+cluster: {replicas: [a, b]}
+clients: [{name: ann, at: a}, {name: ben, at: b}]
+data: {note: milk}
+script: [partition: [[a], [b]], write: {by: ann, key: note, value: done}, delete: {by: ann, key: note}, write: {by: ben, key: note, value: done}, heal: all, until: converged]
+expect: [{replica: a, key: note, holds: null}]

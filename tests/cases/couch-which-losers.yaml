@@ -1,0 +1,7 @@
+title: CouchDB
+system: couchdb
+cluster: {replicas: [a, b]}
+clients: [{name: ann, at: a}, {name: ben, at: b}]
+data: {note: milk}
+script: [write: {by: ann, key: note, value: A}, write: {by: ben, key: note, value: B}, until: converged]
+expect: [{replica: a, key: note, siblings: 2}, {replica: a, key: note, siblings: [A, B]}]

@@ -1,0 +1,9 @@
+# The two writes touch, so they are concurrent. Their timestamps are equal, and the larger value wins.
+title: Two writes at one instant
+cluster: {replicas: [a, b]}
+script:
+  - write: {key: x, value: 2, at: a}
+  - write: {key: x, value: 1, at: b}
+  - until: converged
+  - read: {key: x, at: b}
+    claim: {read: last, returns: 2}

@@ -1,0 +1,88 @@
+//! Operations that touch at one instant: the verdict "linearizable" against a search through all their orders.
+
+use std::{cell::Cell, sync::Arc};
+
+use laggard::{
+    base::Seed,
+    check::{ConsistencyChecker, Verdict, VerdictSubject},
+    lab,
+    scenario::Scenario,
+    sim::OperationOutcome,
+};
+use proptest::prelude::*;
+
+use crate::generate::{for_draws, meets};
+
+/// An operation of a script. It takes no time.
+#[derive(Debug, Clone, Copy)]
+struct ScriptedOperation {
+    /// The number of pauses before it.
+    instant: usize,
+    client: u16,
+    /// The value that it wrote or read; `0` is the initial value.
+    value: usize,
+    is_write: bool,
+}
+
+/// True if the operations that are `left` have an order in which each read returns the last write.
+fn has_order(all: &[ScriptedOperation], left: &[usize], value: usize) -> bool {
+    let precedes = |a: usize, b: usize| {
+        a < b && (all[a].instant < all[b].instant || all[a].client == all[b].client || !all[b].is_write)
+    };
+    left.is_empty()
+        || left.iter().any(|next| {
+            let rest: Vec<usize> = left.iter().copied().filter(|other| other != next).collect();
+            !rest.iter().any(|other| precedes(*other, *next))
+                && (all[*next].is_write || all[*next].value == value)
+                && has_order(all, &rest, all[*next].value)
+        })
+}
+
+#[test]
+fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_is_not() {
+    // Violated; holds; holds only because writes touch.
+    let seen = Cell::new([0; 3]);
+    for_draws(1_500, 94, &prop::collection::vec((0..3_u16, 0..3_u8, 0..4_u8), 3..8), |draws| {
+        let (mut all, mut script, mut instant) = (Vec::new(), Vec::new(), 0);
+        for (number, (client, kind, pause)) in (1..).zip(draws) {
+            if pause == 0 || kind == 0 && pause < 3 {
+                script.push("pause: 1s".to_owned());
+                instant += 1;
+            }
+            // Of equal timestamps the larger value wins: that must be the earlier write as often as the later one.
+            let (is_write, value) = (kind > 0, number + 10 * usize::from(kind));
+            script.push(if is_write {
+                format!("write: {{by: c{client}, key: x, value: {value}}}")
+            } else {
+                format!("read: {{by: c{client}, key: x}}")
+            });
+            all.push(ScriptedOperation { instant, client, value, is_write });
+        }
+        let yaml = format!(
+            "title: T\nclients: [{{name: c0, at: a}}, {{name: c1, at: b}}, {{name: c2, at: c}}]\ndata: {{x: 0}}\nscript: [{}]",
+            script.join(", ")
+        );
+        let scenario = Scenario::from_text("test.yaml", yaml.as_bytes()).expect("a preset");
+        let run = lab::run(&Arc::new(scenario), Seed(1), |_, _| {}).timeline;
+        for (scripted, recorded) in all.iter_mut().zip(run.history().operations.iter()) {
+            if let Some(OperationOutcome::Found(held)) = &recorded.answer {
+                scripted.value = held.versions()[0].value.to_string().parse().expect("a number");
+            }
+        }
+        let judged = ConsistencyChecker::default().verdicts(
+            (run.history(), run.generation()),
+            run.ledger(),
+            run.simulation(),
+        );
+        let mut linearizable = judged.iter().filter(|judged| judged.subject == VerdictSubject::Linearizable);
+        let is_violated = linearizable.any(|judged| matches!(judged.verdict, Verdict::Violated(_)));
+        let left: Vec<usize> = (0..all.len()).collect();
+        prop_assert_eq!(is_violated, !has_order(&all, &left, 0), "{}", yaml);
+        let in_turn: Vec<_> = all.iter().map(|it| ScriptedOperation { client: 0, ..*it }).collect();
+        let mut counts = seen.get();
+        counts[if is_violated { 0 } else { 1 + usize::from(!has_order(&in_turn, &left, 0)) }] += 1;
+        seen.set(counts);
+        Ok(())
+    });
+    assert!(seen.get().iter().all(|count| *count >= meets(20, 1)), "{:?}", seen.get());
+}

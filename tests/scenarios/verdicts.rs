@@ -1,0 +1,251 @@
+//! Presets on which verdicts were once wrong, each under twenty seeds: monotonic reads, initial values, promotions, operations
+//! that touch, and the rules of `CouchDB`.
+
+use std::sync::Arc;
+
+use laggard::{
+    action::SessionGuarantee::{self, MonotonicReads, ReadYourWrites, WritesFollowReads},
+    base::{KeyId, Seed, SimTime, WriteId},
+    check::{AnomalyKind, ConsistencyChecker, ConsistencyModel, Verdict, VerdictSubject, explain},
+    data::Value,
+    lab::{self, Timeline},
+    scenario::Scenario,
+    sim::OperationOutcome,
+};
+
+use crate::support::{everywhere, node, scenario};
+
+macro_rules! case {
+    ($name:literal) => {
+        include_str!(concat!("../cases/", $name, ".yaml"))
+    };
+}
+
+const X: KeyId = KeyId(0);
+const PRAM: VerdictSubject = VerdictSubject::Model(ConsistencyModel::Pram);
+
+/// The preset under twenty seeds. Its claims and expectations must hold.
+fn runs(yaml: &str) -> impl Iterator<Item = Timeline> {
+    let scenario = Arc::new(scenario(yaml));
+    (1..=20).map(move |seed| {
+        let report = lab::run(&scenario, Seed(seed), |_, _| {});
+        assert_eq!(report.exit_code(), 0, "seed {seed} of {yaml}: {:#?}", report.findings);
+        report.timeline
+    })
+}
+
+fn play_all(yaml: &str) {
+    runs(yaml).for_each(drop);
+}
+
+fn breaches(run: &Timeline, guarantee: SessionGuarantee) -> u64 {
+    run.ledger().anomalies().of(AnomalyKind::Broken(guarantee)).map_or(0, |all| all.count)
+}
+
+fn verdict(run: &Timeline, subject: VerdictSubject) -> Verdict {
+    let all = ConsistencyChecker::default().verdicts(
+        (run.history(), run.generation()),
+        run.ledger(),
+        run.simulation(),
+    );
+    all.into_iter().find(|judged| judged.subject == subject).expect("judged").verdict
+}
+
+fn is_violated(run: &Timeline, subject: VerdictSubject) -> bool {
+    matches!(verdict(run, subject), Verdict::Violated(_))
+}
+
+#[test]
+fn a_read_of_the_newer_value_after_an_older_one_breaks_nothing() {
+    for preset in [case!("new-old-new"), case!("two-replicas-one-balancer")] {
+        for run in runs(preset) {
+            assert_eq!(breaches(&run, MonotonicReads), 1, "{preset}");
+        }
+    }
+}
+
+/// One writer counts up, so a read goes back exactly if it returns less than an earlier one.
+#[test]
+fn monotonic_reads_break_as_often_as_a_read_returns_less_than_an_earlier_one() {
+    for replication in ["leaderless: {n: 3}", "primary: {reads_from: any}"] {
+        let round = |value| {
+            let reads = ["b", "c", "b"].map(|at| format!("read: {{by: ann, key: x, at: {at}}}, pause: 70ms"));
+            format!("write: {{by: shop, key: x, value: {value}}}, {}", reads.join(", "))
+        };
+        let script: Vec<String> = (1..=40).map(round).collect();
+        let preset = format!(
+            "title: T\ncluster: {{replication: {{{replication}}}}}\nclients: [{{name: shop, at: a}}, {{name: ann, at: b}}]\n\
+             network: {{latency: 5ms, links: [{{from: a, to: c, latency: {{uniform: {{min: 20ms, max: 400ms}}}}}}]}}\n\
+             data: {{x: 0}}\nscript: [{}]",
+            script.join(", ")
+        );
+        for run in runs(&preset) {
+            let (mut newest, mut went_back) = (Value::Number(0), 0);
+            for operation in run.history().operations.iter() {
+                let Some(OperationOutcome::Found(held)) = &operation.answer else { continue };
+                let value = held.versions()[0].value.clone();
+                went_back += u64::from(value < newest);
+                newest = newest.max(value);
+            }
+            assert!(went_back > 0);
+            assert_eq!(breaches(&run, MonotonicReads), went_back, "{replication}");
+        }
+    }
+}
+
+#[test]
+fn a_replica_without_the_initial_value_misses_it() {
+    for run in runs(case!("first-values-are-never-missed")) {
+        assert_eq!(run.ledger().tally.stale_reads, 1);
+        let story = explain(node('b'), X, run.simulation(), run.ledger());
+        let staleness = story.staleness.expect("stale");
+        assert_eq!(
+            (staleness.versions, staleness.since, staleness.missing),
+            (1, SimTime::ZERO, vec![WriteId(0)])
+        );
+        assert_eq!((&*story.traces[0].value, story.traces[0].coordinator), ("old", None));
+    }
+}
+
+/// What a run says about staleness, guarantees and models.
+fn judgement(run: &Timeline) -> (Vec<u64>, Vec<bool>) {
+    let (ledger, simulation) = (run.ledger(), run.simulation());
+    let behind = |node| ledger.staleness(X, simulation.held(node, X), simulation).map_or(0, |it| it.versions);
+    let counts = [ledger.tally.stale_reads, breaches(run, MonotonicReads), breaches(run, WritesFollowReads)];
+    let models = [PRAM, VerdictSubject::Linearizable, VerdictSubject::Atomicity(X)];
+    (
+        counts.into_iter().chain(simulation.owners(X).map(behind)).collect(),
+        models.map(|it| is_violated(run, it)).into(),
+    )
+}
+
+#[test]
+fn an_initial_value_is_judged_like_a_write_that_every_replica_has() {
+    let reads =
+        "read: {by: ann, key: x, at: a}, read: {by: ann, key: x, at: b}, read: {by: ann, key: x, at: c}";
+    for (cluster, script) in [
+        ("{}", "destroy: b, restart: b"),
+        ("{conflicts: siblings}", "destroy: b, restart: b"),
+        ("{conflicts: winner}", "destroy: b, restart: b"),
+        ("{}", "destroy: a, destroy: b, destroy: c, restart: a, restart: b, restart: c"),
+        ("{}", "destroy: b, write: {by: bob, key: x, value: new}, pause: 1s, restart: b"),
+        (
+            "{}",
+            "read: {by: ann, key: x}, destroy: b, restart: b, write: {by: ann, key: y, value: 1}, pause: 1s",
+        ),
+        ("{replication: {leaderless: {n: 1}}}", "set: {n: 3}"),
+        ("{replication: {primary: {reads_from: any}}}", "isolate: b, destroy: b, restart: b"),
+    ] {
+        let preset = |data: &str, first: &str| {
+            format!(
+                "title: T\ncluster: {cluster}\nclients: [{{name: ann, at: a}}, {{name: bob, at: a}}]\n{data}\n\
+                 script: [{first} pause: 1s, {script}, {reads}]"
+            )
+        };
+        let (given, written) =
+            (preset("data: {x: old}", ""), preset("", "write: {by: bob, key: x, value: old},"));
+        for (given, written) in runs(&given).zip(runs(&written)) {
+            assert!(is_violated(&given, VerdictSubject::Linearizable), "{script}");
+            assert_eq!(judgement(&given), judgement(&written), "{cluster} {script}");
+        }
+    }
+}
+
+#[test]
+fn a_counter_on_a_new_disk_misses_its_initial_value_until_it_merges_with_it() {
+    for run in runs(
+        "title: T\ndata: {x: {counter: 7}}\nscript: [destroy: b, restart: b, increment: {key: x, at: b}, read: {key: x, at: b}, \
+         pause: 1s, repair: all, until: converged, read: {key: x, at: b}]\nexpect: [stale_reads: 1]",
+    ) {
+        assert_eq!(everywhere(run.simulation(), "x"), ["8"]);
+    }
+}
+
+#[test]
+fn a_promoted_replica_is_stale_until_the_write_that_it_lacks_is_gone_everywhere() {
+    let preset = case!("stale-at-the-promoted");
+    let read = "  - read: {by: bob, key: issue}\n";
+    for failover in ["failover: {after: 1s}", "election: members"] {
+        let preset = preset.replace("failover: {after: 1s}", failover);
+        play_all(&format!("{preset}  - pause: 20s\n{read}expect: [stale_reads: 3, lost_writes: 0]"));
+        play_all(&format!("{preset}  - crash: east\n{read}expect: [stale_reads: 3]"));
+        play_all(&format!(
+            "{preset}  - destroy: east\n  - pause: 20s\n{read}expect: [stale_reads: 2, lost_writes: 1]"
+        ));
+        let rolled_back = "  - write: {by: bob, key: other, value: 1}\n  - heal: all\n  - pause: 20s\n";
+        play_all(&format!("{preset}{rolled_back}{read}expect: [stale_reads: 2, lost_writes: 1]"));
+    }
+}
+
+#[test]
+fn writes_at_one_instant_are_concurrent_unless_one_client_made_both() {
+    let preset = case!("writes-at-one-instant");
+    let by = |first: &str, second: &str| {
+        let clients = "clients: [{name: ann, at: a}, {name: bob, at: b}]\nscript:";
+        let preset = preset.replace("script:", clients).replace("read: {", "read: {by: bob, ");
+        preset
+            .replace("value: 2", &format!("value: 2, by: {first}"))
+            .replace("value: 1", &format!("value: 1, by: {second}"))
+    };
+    for run in runs(preset).chain(runs(&by("ann", "bob"))) {
+        assert_eq!(verdict(&run, VerdictSubject::Linearizable), Verdict::Holds);
+        assert_eq!((run.ledger().tally.stale_reads, breaches(&run, ReadYourWrites)), (0, 0));
+    }
+    for run in runs(&by("bob", "bob")) {
+        assert!(is_violated(&run, VerdictSubject::Linearizable) && is_violated(&run, PRAM));
+    }
+}
+
+#[test]
+fn a_read_at_the_instant_of_an_acknowledgement_is_stale_and_not_linearizable() {
+    for run in runs(
+        "title: T\nclients: [{name: ann, at: a}, {name: bob, at: b}]\ndata: {x: 0}\n\
+         script: [write: {by: ann, key: x, value: 1}, read: {by: bob, key: x}]\nexpect: [stale_reads: 1]",
+    ) {
+        assert!(is_violated(&run, VerdictSubject::Linearizable));
+    }
+}
+
+#[test]
+fn couchdb_ends_as_pouchdb_does() {
+    for preset in [case!("couch-first-value"), case!("couch-same-edit"), case!("couch-which-losers")] {
+        for run in runs(preset) {
+            assert_eq!(run.ledger().lost_writes(run.simulation()), 0, "{preset}");
+        }
+    }
+    for run in runs(case!("couch-delete-of-nothing")) {
+        let answers = run.history().operations.iter().map(|operation| &operation.answer);
+        assert_eq!(answers.filter(|answer| **answer == Some(OperationOutcome::NotFound)).count(), 2);
+    }
+}
+
+#[test]
+fn a_replica_does_not_lack_the_loser_that_it_keeps() {
+    let lacks = |value| format!("not: {{replica: a, key: note, lacks: {value}}}");
+    play_all(
+        &case!("couch-which-losers")
+            .replace("expect: [", &format!("expect: [{}, {}, ", lacks("A"), lacks("B"))),
+    );
+}
+
+#[test]
+fn every_database_of_couchdb_has_every_document() {
+    for (preset, copies, note) in
+        [(case!("couch-two-databases"), 2, "milk and eggs"), (case!("couch-four-databases"), 4, "milk")]
+    {
+        for run in runs(preset) {
+            assert_eq!(run.simulation().owners(X).count(), copies);
+            assert_eq!(everywhere(run.simulation(), "note"), [note]);
+        }
+    }
+}
+
+#[test]
+fn a_default_n_above_the_number_of_replicas_is_all_of_them_and_a_written_one_is_refused() {
+    for system in ["dynamo", "cassandra", "riak", "couchdb"] {
+        let preset = |more: &str| format!("{{title: T, system: {system}, cluster: {{replicas: 2{more}}}}}");
+        assert_eq!(scenario(&preset("")).settings.copies, 2, "{system}");
+        let written = preset(", replication: {leaderless: {n: 3}}");
+        assert!(Scenario::from_text("test", written.as_bytes()).is_err(), "{system}");
+    }
+}
