@@ -186,6 +186,8 @@ pub struct ScriptView {
     pub steps: usize,
     /// The next step, from 0; equal to `steps` at the end.
     pub next: usize,
+    /// The number of steps performed on this line, also those after the playhead.
+    pub performed: usize,
     /// The number of sentences and questions so far, and in the whole script.
     pub prompt_counts: (usize, usize),
     /// The next step in words.

@@ -284,7 +284,7 @@ impl Laboratory {
     pub(super) fn refresh_script_view(&mut self) {
         let script = &self.scenario.script;
         let repeated = self.performed_steps.get(self.steps_before_playhead);
-        self.script.steps = script.len();
+        (self.script.steps, self.script.performed) = (script.len(), self.performed_steps.len());
         self.script.next = repeated.map_or(self.runner.next(), |performed| performed.step);
         let (before, after) = script.split_at(self.script.next.min(script.len()));
         let said = before.iter().filter(|step| is_prompt(step)).count();

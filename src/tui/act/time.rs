@@ -73,10 +73,12 @@ impl Ui {
         if let Some(goal) = &snapshot.run_until {
             return Err(Refusal::Running(goal.clone()));
         }
+        let script = &snapshot.script;
+        // Once the script has begun, the back key moves by sentences, and so must this key.
+        if script.next < script.steps && (script.performed > 0 || !snapshot.is_in_past()) {
+            return self.control_time(Action::TellOn, snapshot);
+        }
         if !snapshot.is_in_past() {
-            if snapshot.script.next < snapshot.script.steps {
-                return self.control_time(Action::TellOn, snapshot);
-            }
             let advised = coach::advised_key(self, snapshot);
             let advised = advised.and_then(|key| registry::action_of_key(KeymapLayer::Main, key));
             // These look back, or only open something to choose from.

@@ -266,7 +266,7 @@ actions! {
     Forward "forward" Remote Shown "forward", Remote RemoteQuestion: Key(PageDown) =>
         "Forward: reveal the answer; do the next step of the preset; else what the advice says if that is one key; else go to the next event.",
     Backward "backward" Remote Shown "back", Remote RemoteQuestion: Key(PageUp) =>
-        "Back one event.",
+        "Back one sentence of the story; without a story, back one event.",
     RemotePause "remote-pause" Remote Shown "pause", Remote: key('.'), key('b') =>
         "Pause, or run again.",
 }

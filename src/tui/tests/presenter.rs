@@ -4,6 +4,7 @@ use crossterm::event::KeyCode;
 
 use crate::{
     lab::LessonPrompt,
+    scenario::{Scenario, lesson_names},
     terminal::guard::MouseCapture,
     tui::{
         registry::{self, Action, KeymapLayer},
@@ -77,6 +78,30 @@ fn back_goes_an_event_back_and_forward_returns() {
     assert!(past.is_in_past());
     stage.code(KeyCode::PageDown);
     assert!(stage.snapshot().view.position > past.view.position);
+}
+
+#[test]
+fn in_every_lesson_forward_returns_to_each_sentence_that_back_has_left() {
+    for name in lesson_names() {
+        let mut stage = with_remote(Stage::new(Scenario::find(&name).expect("built in")));
+        let place = |stage: &Stage| {
+            let snapshot = stage.snapshot();
+            (snapshot.script.said.clone(), snapshot.view.position)
+        };
+        let mut places = Vec::new();
+        while places.len() < stage.snapshot().script.prompt_counts.1 {
+            stage.code(KeyCode::PageDown);
+            stage.wait_for_script();
+            places.push(place(&stage));
+        }
+        for back in [1, 2, places.len()] {
+            (0..back).for_each(|_| stage.code(KeyCode::PageUp));
+            for expected in &places[places.len() - back..] {
+                stage.code(KeyCode::PageDown);
+                assert_eq!(place(&stage), *expected, "{name}, {back} back");
+            }
+        }
+    }
 }
 
 #[test]

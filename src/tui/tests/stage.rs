@@ -106,6 +106,13 @@ impl Stage {
         self.settle();
     }
 
+    /// Lets time pass while the script waits for it.
+    pub(crate) fn wait_for_script(&mut self) {
+        while self.snapshot().script.waits_for.is_some() && self.snapshot().is_running() {
+            self.wait(1_000);
+        }
+    }
+
     /// What a picture in between is: the present instant.
     pub(crate) fn frame(&mut self) {
         let _ = self.handle.requests.send(crate::lab::LaboratoryRequest::Frame);
