@@ -16,6 +16,7 @@ impl StatusMessage {
         !matches!(
             self,
             Self::NewBranch
+                | Self::StoryRestarted
                 | Self::SavedSession
                 | Self::Undone(_)
                 | Self::UndoneInThePast(_)

@@ -35,6 +35,8 @@ pub enum StatusMessage {
     /// A command given in the past left a future behind.
     #[error("a new branch starts here; the old future is kept (B lists branches)")]
     NewBranch,
+    #[error("the story begins anew; your own run is kept (B lists branches)")]
+    StoryRestarted,
     #[error("this saved session plays again by itself; End goes to its end")]
     SavedSession,
     /// With the name of the command and its client; as in the next two.

@@ -537,6 +537,7 @@ fn status_messages() -> Vec<StatusMessage> {
         S::AlreadyHappened(AwaitedEvent::MessageDropped),
         S::AlreadyHappened(AwaitedEvent::Fresh(NYC, X)),
         S::Reached("converged".into()),
+        S::StoryRestarted,
         S::StaleRead,
         S::StaleReadReached("converged".into()),
         S::Refused(CommandError::NothingToHeal),

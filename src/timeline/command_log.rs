@@ -292,7 +292,7 @@ impl Timeline {
     }
 
     /// Turns the future after `at` into a branch.
-    pub(super) fn branch_off(&mut self, at: RunPosition) {
+    pub fn branch_off(&mut self, at: RunPosition) {
         self.branches.push(Branch { log: self.log.clone(), end: self.end, fork_point: at });
         let commands = |branches: &[Branch]| branches.iter().map(|branch| branch.log.len()).sum::<usize>();
         while self.branches.len() > MAX_BRANCHES

@@ -6,6 +6,7 @@ mod class;
 mod comparison;
 mod course;
 mod explanations;
+mod first_minutes;
 mod fog;
 mod forecasts;
 mod gallery;

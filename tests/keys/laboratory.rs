@@ -38,7 +38,7 @@ scenes!(
             shows(Main, "next-key", "a", &["t=", "drink"]),
             shows(Main, "previous-key", "A", &["t=", "color"]),
             shows(Main, "tell-on", "n", &["Three cities."]),
-            shows(Main, "tell-back", "N", &["PAST"]),
+            hides(Main, "tell-back", "N", &["Three cities."]),
             shows(Main, "next-step", ";", &["Three cities."]),
         ],
     },

@@ -6,6 +6,7 @@ use std::time::Duration;
 use crate::{
     action::{Command, KeyOperation},
     base::{RunPosition, SimTime},
+    classroom::participants::NAME_PREFIX,
     lab::{
         ClockState, CommandSource, CompareWith, LessonPrompt, LoggedCommand, ScriptView, StatusMessage,
         StepResult, Timeline,
@@ -54,7 +55,43 @@ impl Laboratory {
             self.stale_read_awaited = StaleReadAction::Ignore;
         }
         self.script_advance = advance;
+        if self.is_before_story() {
+            self.restart_for_story();
+        }
         self.perform_script_step();
+    }
+
+    fn is_before_story(&self) -> bool {
+        let applied = &self.timeline.log()[..self.timeline.applied_commands()];
+        // The user may have gone back to the beginning of a story, and given commands there.
+        let is_own_run = self.script.next == 0 && !applied.is_empty() && applied.iter().all(is_by_user);
+        (self.runner.next() == 0 || is_own_run)
+            && self.awaited_by_script().is_none()
+            && !self.scenario.script.is_empty()
+            && self.goal_attempt.is_none()
+    }
+
+    /// A story is true of a run that begins with it, so the run begins anew. The user's own run becomes a branch.
+    fn restart_for_story(&mut self) {
+        let log = self.timeline.log();
+        let is_untouched = self.timeline.end() == RunPosition::default();
+        if is_untouched || is_prepared(log) || self.timeline.pruned().is_some() {
+            return;
+        }
+        let has_commands = !log.is_empty();
+        self.timeline.seek(RunPosition::default());
+        if has_commands {
+            self.timeline.branch_off(RunPosition::default());
+            self.notify(StatusMessage::StoryRestarted);
+        } else {
+            self.timeline.truncate_future();
+        }
+        self.cache.forget_past();
+        self.runner.go_to(0, SimTime::ZERO);
+        self.performed_steps.clear();
+        (self.steps_before_playhead, self.run_until, self.script.focus) = (0, None, None);
+        self.refresh_script_view();
+        self.set_clock(self.clock);
     }
 
     /// Goes on to the next sentence or question. If the script is already on its way there, the run reaches the awaited
@@ -300,4 +337,13 @@ fn is_by_user(logged: &LoggedCommand) -> bool {
 
 fn is_read(command: &Command) -> bool {
     matches!(command, Command::Submit(operation) if operation.action == KeyOperation::Read)
+}
+
+/// True if the story is meant for this very run: the user has changed only settings, or a class takes part by phone.
+fn is_prepared(log: &[LoggedCommand]) -> bool {
+    use Command::{Join, Set, SetClient, SetLink};
+    let commands = || log.iter().map(|logged| &logged.command);
+    let is_setting = |command: &Command| matches!(command, Set(_) | SetLink { .. } | SetClient { .. });
+    (!log.is_empty() && commands().all(is_setting))
+        || commands().any(|command| matches!(command, Join(client) if client.name.starts_with(NAME_PREFIX)))
 }
