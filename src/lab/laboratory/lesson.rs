@@ -13,6 +13,7 @@ use crate::{
         script::{DEFAULT_LIMIT, RunTarget, RunnerPoll},
         step_focus::is_prompt,
     },
+    scenario::{ScriptStep, StepAction, StepTiming},
     sentences::step_text,
 };
 
@@ -50,8 +51,9 @@ impl Laboratory {
     }
 
     pub(super) fn advance_script(&mut self, advance: ScriptAdvance) {
-        if advance != ScriptAdvance::Step {
-            // The lesson itself explains stale reads.
+        let is_lesson = self.scenario.lesson.is_some() && advance == ScriptAdvance::Sentence;
+        if is_lesson || matches!(advance, ScriptAdvance::To(_)) {
+            // A lesson itself explains its stale reads.
             self.stale_read_awaited = StaleReadAction::Ignore;
         }
         self.script_advance = advance;
@@ -271,10 +273,20 @@ impl Laboratory {
             ScriptAdvance::To(step) => self.script.next < step,
             ScriptAdvance::Step | ScriptAdvance::Sentence => is_silent,
         };
-        goes_on && self.script.next < self.script.steps
+        goes_on && !self.check_stale_read() && self.script.next < self.script.steps
     }
 
-    fn awaited_by_script(&self) -> Option<&RunUntil> {
+    /// True if the story comes to a sentence or question before it lets time pass. That stops the clock, too.
+    pub(super) fn is_prompt_imminent(&self) -> bool {
+        let is_immediate = |step: &&ScriptStep| {
+            matches!(step.timing, StepTiming::Next)
+                && !matches!(step.action, StepAction::Pause(_) | StepAction::Until(..))
+        };
+        let mut upcoming = self.scenario.script.iter().skip(self.runner.next()).take_while(is_immediate);
+        self.script_advance == ScriptAdvance::Sentence && upcoming.any(is_prompt)
+    }
+
+    pub(super) fn awaited_by_script(&self) -> Option<&RunUntil> {
         self.run_until.as_ref().filter(|run_until| run_until.by_script)
     }
 

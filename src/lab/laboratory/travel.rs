@@ -1,6 +1,6 @@
 //! Moves the playhead, from anomaly to anomaly too, and runs on until an awaited event has come.
 
-use std::sync::Arc;
+use std::{mem, sync::Arc};
 
 use crate::{
     action::Condition,
@@ -13,7 +13,7 @@ use crate::{
     sentences::condition_text,
 };
 
-use super::state::{Breakpoint, Laboratory, RunUntil, StaleReadAction};
+use super::state::{Breakpoint, Laboratory, RunUntil, ScriptAdvance, StaleReadAction};
 
 /// A step to the next visible event gives up after this many steps.
 const MAX_STEPS_TO_VISIBLE: u64 = 20_000;
@@ -176,18 +176,30 @@ impl Laboratory {
             self.stop();
             return true;
         }
-        self.fast_forward_to.is_none() && (self.check_breakpoint() || self.check_stale_read())
+        if self.fast_forward_to.is_some() {
+            // The story must not stop later for a stale read that it has hurried past.
+            if self.awaited_by_script().is_some() {
+                self.take_first_stale_read();
+            }
+            return false;
+        }
+        self.check_breakpoint() || self.check_stale_read()
     }
 
-    fn check_stale_read(&mut self) -> bool {
-        let is_first =
-            self.stale_read_awaited == StaleReadAction::Pause && self.timeline.ledger().tally.stale_reads > 0;
-        if is_first {
-            self.stale_read_awaited = StaleReadAction::Ignore;
+    /// Stops the clock and returns true at the first stale read, unless the story is about to stop it.
+    pub(super) fn check_stale_read(&mut self) -> bool {
+        let stops = self.take_first_stale_read() && !self.is_prompt_imminent();
+        if stops {
             self.stop();
             self.notify(StatusMessage::StaleRead);
         }
-        is_first
+        stops
+    }
+
+    /// True once, after the first stale read.
+    fn take_first_stale_read(&mut self) -> bool {
+        self.timeline.ledger().tally.stale_reads > 0
+            && mem::replace(&mut self.stale_read_awaited, StaleReadAction::Ignore) != StaleReadAction::Ignore
     }
 
     /// If the awaited event has come or can no longer come, reports it or goes on with the script.
@@ -211,6 +223,10 @@ impl Laboratory {
         }
         self.set_clock(if stopped { ClockState::Stopped } else { clock_after });
         if by_script {
+            if stopped {
+                // The script finishes its present step, and goes no further.
+                self.script_advance = ScriptAdvance::Step;
+            }
             self.perform_script_step();
             return;
         }

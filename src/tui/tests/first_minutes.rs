@@ -2,7 +2,7 @@
 
 use crate::{
     base::Seed,
-    lab::StatusMessage,
+    lab::{EventCategory, StatusMessage},
     scenario::{Scenario, lesson_names},
 };
 
@@ -46,4 +46,41 @@ fn a_story_begins_anew_after_a_write_at_its_beginning_but_keeps_changed_settings
     let mut stage = Stage::new(preset("favorite-color", 1));
     stage.keys("=n");
     assert!(stage.snapshot().view.latency_percent > 100 && stage.snapshot().branches.is_empty());
+}
+
+/// Ann writes, and Bob reads elsewhere at this level; then come these steps.
+fn stale_story(level: &str, then: &str, seed: u64) -> Stage {
+    let text = format!(
+        "title: Stale
+seed: {seed}
+cluster: {{replicas: [a, b, c], replication: {{leaderless: {{write: one, read: one, timeout: 9s}}}}}}
+network: {{latency: 5s, links: [{{between: [b, c], latency: 100ms}}]}}
+clients: [{{name: ann, at: a}}, {{name: bob, at: b}}]
+data: {{x: old}}
+script:
+  - write: {{by: ann, key: x, value: new}}
+  - read: {{by: bob, key: x, level: {level}}}
+{then}"
+    );
+    Stage::new(Scenario::from_text("stale", text.as_bytes()).expect("valid"))
+}
+
+#[test]
+fn a_stale_read_of_a_script_stops_the_clock_once_unless_a_sentence_does() {
+    let silent = "  - write: {by: ann, key: x, value: newer}\n  - until: converged\n  - say: All agree.\n";
+    for (seed, level) in SEEDS.flat_map(|seed| [(seed, "one"), (seed, "quorum")]) {
+        let mut stage = stale_story(level, silent, seed);
+        stage.keys("n||");
+        let stopped = stage.snapshot();
+        assert_eq!(stopped.notification.message, Some(StatusMessage::StaleRead), "{level}");
+        assert_eq!((stopped.is_running(), stopped.script.next), (false, 2), "{level}");
+        assert_eq!(stopped.events[0].category, EventCategory::StaleRead, "{level}");
+        stage.keys("n");
+        stage.wait_for_script();
+        assert!(stage.snapshot().script.said.is_some(), "{level}: one press goes on");
+
+        let mut stage = stale_story(level, "  - say: Bob read the old value.\n", seed);
+        stage.keys("n||");
+        assert!(stage.snapshot().script.said.is_some(), "{level}: the sentence needs no second press");
+    }
 }
