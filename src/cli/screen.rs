@@ -115,7 +115,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut Co
         // A pause at the first stale read is for people at the screen; programs would only meet a stopped
         // clock.
         let first_stale_read =
-            if served.is_some() { StaleReadAction::Ignore } else { StaleReadAction::Pause };
+            if served.is_some() { StaleReadAction::Ignore } else { StaleReadAction::Invite };
         let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running };
         let (handle, _task) = spawn(scenario, start);
         if let Some(served) = served {

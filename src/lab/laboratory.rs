@@ -11,6 +11,7 @@
 
 mod diagnoses;
 mod external_calls;
+mod invitation;
 mod lesson;
 mod replay;
 mod state;
@@ -64,7 +65,8 @@ impl Laboratory {
     /// Performs the steps due by `until`, at most `steps` of them. Returns true if more are due, false if something
     /// stopped the clock.
     pub fn advance(&mut self, until: SimTime, steps: usize) -> bool {
-        let more = self.run_due_steps(until, steps);
+        let more = self.run_due_steps(self.limit_to_invitation(until), steps);
+        self.check_invitation();
         self.finish_reached_run();
         more && !self.clock_changed
     }
@@ -219,7 +221,8 @@ impl Laboratory {
         let awaited = self.run_until.as_ref().map(|run_until| run_until.target.limit());
         let event = if self.is_idle() { None } else { self.timeline.next_at() };
         let other_run = self.comparison.as_ref().and_then(ComparisonRun::wakes_at);
-        event.into_iter().chain(other_run).chain(awaited.filter(|limit| limit.0 < u64::MAX)).min()
+        let awaited = awaited.filter(|limit| limit.0 < u64::MAX);
+        [event, other_run, awaited, self.invitation_at].into_iter().flatten().min()
     }
 
     /// The time of the next event, visible or not; `None` while the clock stands. Much cheaper than
@@ -254,6 +257,7 @@ impl Laboratory {
                 if let Err(refused) = self.apply_commands(commands, &cause) {
                     self.notify(refused);
                 }
+                self.plan_invitation();
             }
             Request::Play => self.play(),
             Request::Pause => self.pause(),

@@ -28,6 +28,7 @@ impl StatusMessage {
                 | Self::Already(_)
                 | Self::AlreadyHappened(_)
                 | Self::Reached(_)
+                | Self::WaitsForRead
                 | Self::StaleRead
                 | Self::StaleReadReached(_)
         )

@@ -61,6 +61,8 @@ pub enum StatusMessage {
     AlreadyHappened(AwaitedEvent),
     #[error("reached: {0}")]
     Reached(String),
+    #[error("the clock waits this once: read before the write arrives")]
+    WaitsForRead,
     #[error("a stale read stopped the clock")]
     StaleRead,
     #[error("a stale read stopped the clock; reached: {0}")]

@@ -20,6 +20,8 @@ use super::diagnoses::ActiveDiagnoses;
 /// What the first stale read does to the clock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum StaleReadAction {
+    /// As `Pause`. The clock also waits after a first write by hand, so that the user has time for a stale read.
+    Invite,
     Pause,
     Ignore,
 }
@@ -112,6 +114,8 @@ pub struct Laboratory {
     pub(super) first_stale_read: StaleReadAction,
     /// The same, until the first stale read has come.
     pub(super) stale_read_awaited: StaleReadAction,
+    /// The time at which the clock will wait for a stale read.
+    pub(super) invitation_at: Option<SimTime>,
     pub(super) cache: SnapshotCache,
     pub(super) comparison: Option<ComparisonRun>,
     /// The comparison that the script asked for.
@@ -155,6 +159,7 @@ impl Laboratory {
             judge: ConsistencyChecker::default(),
             first_stale_read: start.first_stale_read,
             stale_read_awaited: start.first_stale_read,
+            invitation_at: None,
             cache: SnapshotCache::default(),
             comparison: None,
             lesson_comparison: None,

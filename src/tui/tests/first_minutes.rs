@@ -4,6 +4,7 @@ use crate::{
     base::Seed,
     lab::{EventCategory, StatusMessage},
     scenario::{Scenario, lesson_names},
+    tui::coach,
 };
 
 use super::stage::Stage;
@@ -83,4 +84,35 @@ fn a_stale_read_of_a_script_stops_the_clock_once_unless_a_sentence_does() {
         stage.keys("n||");
         assert!(stage.snapshot().script.said.is_some(), "{level}: the sentence needs no second press");
     }
+}
+
+#[test]
+fn the_clock_waits_once_until_a_slow_user_has_read() {
+    for seed in SEEDS {
+        let mut fast = preset("favorite-color", seed);
+        fast.network = Scenario::with_replicas(3).network;
+        for scenario in [preset("favorite-color", seed), fast] {
+            let mut stage = Stage::for_newcomer(scenario.clone());
+            stage.keys("|w||||||||");
+            assert_eq!(stage.snapshot().notification.message, Some(StatusMessage::WaitsForRead));
+            assert_eq!(follow_advice(&mut stage), "r");
+            assert_eq!(stage.snapshot().tally.stale_reads, 1);
+            stage.keys("g||||");
+            assert!(stage.snapshot().is_running() && stage.snapshot().convergence.converged());
+
+            for keys in ["w||| ||||w||||", "wg||||", "w2r ||||", "ww||||"] {
+                let mut stage = Stage::for_newcomer(scenario.clone());
+                stage.keys(keys);
+                assert!(stage.snapshot().convergence.converged(), "{keys}: nothing else holds the clock");
+            }
+        }
+    }
+}
+
+/// Presses the keys of the advice. Returns the last one.
+fn follow_advice(stage: &mut Stage) -> String {
+    let advice = coach::advice(&stage.ui, &stage.snapshot());
+    let keys = advice.split(':').next().expect("keys").replace(" then ", "");
+    stage.keys(&keys);
+    keys.trim_start_matches(char::is_numeric).to_owned()
 }

@@ -53,9 +53,9 @@ const PLATES: [Plate; 19] = [
     Plate {
         title: "Everybody agrees",
         preset: "favorite-color",
-        keys: "w||||||",
+        keys: "w|| ||||||",
         size: PROJECTOR,
-        see: "CONVERGED: one value everywhere. The agreement is one of shape and word, not of colour alone.",
+        see: "After the first write the clock waits once, for a stale read; `Space` goes on. CONVERGED: one value everywhere. The agreement is one of shape and word, not of colour alone.",
     },
     Plate {
         title: "Cause and effect",
@@ -68,7 +68,7 @@ const PLATES: [Plate; 19] = [
     Plate {
         title: "Versions over time",
         preset: "favorite-color",
-        keys: "|||w|||||H",
+        keys: "|||w|| |||H",
         size: PROJECTOR,
         see: "Which value each replica showed, from when until when: blue, then green, 2 s later at the next one. \
               Stretches of `▯` are stale.",
@@ -76,7 +76,7 @@ const PLATES: [Plate; 19] = [
     Plate {
         title: "Fog of war",
         preset: "favorite-color",
-        keys: "w||||||1p2w|||1v",
+        keys: "w|| ||||1p2w|||1v",
         size: PROJECTOR,
         see: "Only what the first replica can know, behind a partition that it cannot see: the others are what they last \
               said. `v` again: what the client can know; once more, and the fog lifts.",
@@ -249,7 +249,7 @@ fn gallery() -> String {
 
 fn stage(preset: &str) -> Stage {
     let text = builtin_text(preset).expect("built in");
-    Stage::new(Scenario::from_text(preset, text.as_bytes()).expect("valid"))
+    Stage::for_newcomer(Scenario::from_text(preset, text.as_bytes()).expect("valid"))
 }
 
 /// The keys of the README's moving picture, and for how many tenths of a second the film shows what each led to.

@@ -61,16 +61,21 @@ pub(crate) fn favourite_colour(replicas: usize) -> Scenario {
 
 impl Stage {
     pub(crate) fn new(scenario: Scenario) -> Self {
+        Self::with(scenario, StaleReadAction::Pause)
+    }
+
+    /// As in the real program, the clock waits after the first write.
+    pub(crate) fn for_newcomer(scenario: Scenario) -> Self {
+        Self::with(scenario, StaleReadAction::Invite)
+    }
+
+    fn with(scenario: Scenario, first_stale_read: StaleReadAction) -> Self {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_time()
             .start_paused(true)
             .build()
             .expect("a runtime");
-        let start = LaboratoryOptions {
-            seed: scenario.seed,
-            first_stale_read: StaleReadAction::Pause,
-            clock: ClockState::Running,
-        };
+        let start = LaboratoryOptions { seed: scenario.seed, first_stale_read, clock: ClockState::Running };
         let (handle, _task) = runtime.block_on(async { spawn(Arc::new(scenario), start) });
         let ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::Indexed), &UNICODE);
         let screen = Screen::new(Vec::new(), Size::new(80, 24));
