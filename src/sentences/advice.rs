@@ -12,12 +12,13 @@ use crate::{
 };
 
 use Tip::{
-    AwaitFailover, BeginLesson, ContinueScript, DeliverHeldMessage, EndSplitBrain, ExplainStaleRead,
-    FindLoss, FirstWrite, Heal, HealAndCompare, HealForStrong, HealOrWrite, InspectFalseBelief, Isolate,
-    Promote, PromoteBeyond, ReachWriteRegion, ReadBeforeCatchUp, ReadInRegion, ReadRouted, Recover, Repair,
-    RestartOne, Run, RunUntilAgreed, StopLoss, SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone,
-    WriteAtIsolated, WriteAtPrimary, WriteBeforeHeal, WriteBehindPartition, WriteForwarded, WriteInPast,
-    WriteOnThisSide, WriteToBound, WriteWithMajority,
+    AwaitFailover, BeginLesson, ChangeClient, ContinueScript, DeliverHeldMessage, EndSplitBrain,
+    ExplainStaleRead, FindLoss, FirstWrite, Heal, HealAndCompare, HealForStrong, HealOrWrite,
+    InspectFalseBelief, Isolate, IsolateForTwoClients, Promote, PromoteBeyond, ReachWriteRegion,
+    ReadBeforeCatchUp, ReadInRegion, ReadRouted, Recover, Repair, RestartOne, Run, RunUntilAgreed, StopLoss,
+    SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone, WriteAs, WriteAtIsolated, WriteAtPrimary,
+    WriteBeforeHeal, WriteBehindPartition, WriteForwarded, WriteInPast, WriteOnThisSide, WriteToBound,
+    WriteWithMajority,
 };
 
 /// Behind the advice while the clock is paused and messages are on their way: the first that fits.
@@ -51,6 +52,10 @@ pub enum Tip {
     WriteOnThisSide(String),
     WriteBehindPartition(String),
     WriteAcross,
+    // A client, as in the next two: the one to write as, then the one that has written so far.
+    WriteAs(String),
+    ChangeClient(String),
+    IsolateForTwoClients(String),
     Repair(String),
     DeliverHeldMessage,
     StopLoss,
@@ -146,6 +151,11 @@ fn parts(tip: &Tip) -> (&'static str, String) {
         WriteOnThisSide(at) => ("w", format!("write on this side too, at {at}")),
         WriteBehindPartition(at) => ("w", format!("write at {at}, behind the partition")),
         WriteAcross => ("w", "write across the partition too".into()),
+        WriteAs(client) => ("w", format!("write as {client}; a lost write needs two clients")),
+        ChangeClient(client) => ("i", format!("be another client; {client} alone loses no write")),
+        IsolateForTwoClients(client) => {
+            ("p", format!("isolate again; only {client} wrote, and a lost write needs two clients"))
+        }
         Repair(replica) => ("f", format!("repair {replica}; it will not catch up by itself")),
         DeliverHeldMessage => ("d", "deliver the message that you hold".into()),
         StopLoss => ("L", "let no link lose anything".into()),

@@ -1,10 +1,11 @@
 //! Chooses the line of advice from the snapshot: always one, always for this moment. `sentences::Advice` has the words.
 //!
 //! ```text
-//! w ─► read elsewhere ─► a stale read stops the clock ─► e ─► g ─► p ─► w on both sides ─► P ─► g
-//!   ─► a write is lost ─► , ─► a command in the past ─► B
+//! w ─► read elsewhere ─► a stale read stops the clock ─► e ─► g ─► p ─► w on both sides, by two clients
+//!   ─► P ─► g ─► a write is lost ─► , ─► a command in the past ─► B
 //! ```
 
+mod partition;
 mod replication;
 
 use unicode_width::UnicodeWidthStr;
@@ -13,15 +14,14 @@ use crate::{
     action::KeyOperation,
     base::{NodeId, WriteId},
     check::Loss,
-    data::{KeyState, Version},
+    data::KeyState,
     lab::{EventCategory, GoalAttempt, LessonPrompt, Snapshot, diagnosis::RepairPlan},
     sentences::{
         self, Advice,
         Tip::{
-            self, BeginLesson, ContinueScript, ExplainStaleRead, FindLoss, FirstWrite, HealAndCompare,
-            HealOrWrite, InspectFalseBelief, Isolate, ReadBeforeCatchUp, ReadRouted, Run, RunUntilAgreed,
-            SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone, WriteBehindPartition, WriteInPast,
-            WriteOnThisSide,
+            self, BeginLesson, ContinueScript, ExplainStaleRead, FindLoss, FirstWrite, InspectFalseBelief,
+            Isolate, IsolateForTwoClients, ReadBeforeCatchUp, ReadRouted, Run, RunUntilAgreed, SwitchBranch,
+            TryFaults, WriteAgain, WriteAlone, WriteInPast,
         },
         lost_write_text,
     },
@@ -69,7 +69,7 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
         .or_else(|| about_route(ui, snapshot))
         .or_else(|| replication::about_primary(ui, snapshot))
         .or_else(|| replication::about_regions(ui, snapshot))
-        .or_else(|| about_partitions(ui, snapshot))
+        .or_else(|| partition::about_partitions(ui, snapshot))
         .or_else(|| about_beliefs(ui, snapshot))
         .or_else(|| about_divergence(ui, snapshot))
         .unwrap_or_else(|| advise(about_agreement(ui, snapshot)))
@@ -115,46 +115,6 @@ fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     Some(advise_at(by, tip, ui, snapshot))
 }
 
-/// While there is a partition: write on both sides, then heal.
-fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    let view = &snapshot.view;
-    if view.partitions.is_empty() {
-        return None;
-    }
-    let here = view.sides.iter().find(|side| side.contains(&ui.selection.replica))?;
-    if view.sides.len() < 2 {
-        return Some(advise(HealOrWrite));
-    }
-    let others: Vec<&Vec<NodeId>> = view.sides.iter().filter(|side| *side != here).collect();
-    let selected = name(snapshot, ui.selection.replica);
-    let written_there = others.iter().any(|side| has_unshared_write(snapshot, side));
-    Some(advise(match (has_unshared_write(snapshot, here), written_there) {
-        (true, true) => HealAndCompare,
-        (false, true) => WriteOnThisSide(selected),
-        (false, false) => WriteBehindPartition(selected),
-        (true, false) => {
-            // At the place of another client: one client's later write loses nothing to its earlier one.
-            let has_client =
-                |node: &NodeId| snapshot.view.active_clients().any(|(_, client)| client.node == *node);
-            let across = others.iter().flat_map(|side| side.iter());
-            let across = across.min_by_key(|node| (!has_client(node), **node))?;
-            return Some(advise_at(*across, WriteAcross, ui, snapshot));
-        }
-    }))
-}
-
-/// True if a side holds a write of its own that no replica beyond the partition has.
-fn has_unshared_write(snapshot: &Snapshot, side: &[NodeId]) -> bool {
-    let beyond = |dot| nodes(snapshot).any(|node| !side.contains(&node) && snapshot.vector(node).covers(dot));
-    let nodes = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
-    let replica = |actor| crate::protocol::replica_of(actor, nodes).0;
-    let own = |version: &Version| version.dot.counter > 0 && side.contains(&replica(version.dot.node));
-    side.iter().any(|node| {
-        let held = &snapshot.view.replicas[node.index()].held[snapshot.focus.index()];
-        held.versions().iter().any(|version| own(version) && !beyond(version.dot))
-    })
-}
-
 /// Replicas differ and there is no partition.
 fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if snapshot.convergence.converged() {
@@ -191,6 +151,8 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Tip {
         WriteAlone
     } else if tally.partition == 0 {
         Isolate(selected)
+    } else if let Some(client) = partition::only_writer(snapshot) {
+        IsolateForTwoClients(client)
     } else if snapshot.is_running() {
         TryFaults(selected)
     } else {

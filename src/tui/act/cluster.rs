@@ -1,7 +1,7 @@
 //! Operations of clients, and faults of replicas, links and messages.
 
 use crate::{
-    action::{Command, HealTarget, KeyOperation, PromotionMethod},
+    action::{ClientSpec, Command, HealTarget, KeyOperation, PromotionMethod},
     base::{MessageId, NodeId},
     lab::{LaboratoryRequest, Snapshot},
     sentences::Refusal,
@@ -28,6 +28,15 @@ impl Ui {
     pub(super) fn execute(&mut self, action: Action, plan: CommandPlan, snapshot: &Snapshot) -> Vec<Effect> {
         self.status.show_when_done(snapshot, plan.confirmation);
         request_from_key(action, plan.commands)
+    }
+
+    /// Adds a second client beside the selected replica.
+    pub(super) fn add_guest(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let is_taken = snapshot.view.active_clients().any(|(_, client)| &*client.name == "guest");
+        let name = if is_taken { "visitor" } else { "guest" };
+        let commands = vec![Command::Join(ClientSpec::new(name, self.selection.replica))];
+        let confirmation = format!("{name} joins as a second client; i again acts as {name}");
+        self.execute(Action::Client, CommandPlan { commands, confirmation }, snapshot)
     }
 
     /// Where monitors watch the primary, the user chooses between three methods.

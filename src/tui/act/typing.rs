@@ -80,6 +80,11 @@ impl Ui {
         }
         let keys = snapshot.view.keys.len();
         let step = match action {
+            Action::Client
+                if snapshot.view.active_clients().nth(1).is_none() && !snapshot.scenario.has_no_clients() =>
+            {
+                return Ok(self.add_guest(snapshot));
+            }
             Action::Client => {
                 self.selection.next_client(snapshot);
                 let client = &snapshot.view.clients[self.selection.client.index()];

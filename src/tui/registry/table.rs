@@ -97,7 +97,7 @@ actions! {
     Right "right" Move Hidden "right", Main: Key(Right), key('l'); Prompt: Key(Right) =>
         "Pick the replica to the right, move right, turn the chosen knob up, or go on in the space-time view.",
     Client "client" Move Shown "client", Main: key('i') =>
-        "Pick the next client.",
+        "Pick the next client. If the preset names only one, add a second.",
     Session "session" Move Hidden "session" also "consistency guarantees", Main: key('I') =>
         "Change what the selected client is promised, and how its requests find a replica.",
     NextKey "next-key" Move Hidden "next key", Main: key('a') =>

@@ -116,3 +116,34 @@ fn follow_advice(stage: &mut Stage) -> String {
     stage.keys(&keys);
     keys.trim_start_matches(char::is_numeric).to_owned()
 }
+
+#[test]
+fn the_advice_leads_every_partition_to_a_second_client_and_a_lost_write() {
+    for seed in SEEDS {
+        let mut alone = preset("favorite-color", seed);
+        (alone.script, alone.expect) = (Vec::new(), Vec::new());
+        alone.clients.truncate(1);
+        for scenario in [preset("favorite-color", seed), alone] {
+            // After the last three, one client has written on both sides already.
+            for keys in ["p", "2p", "3p", "2pw|1", "2pw|1w", "3p1w|3iw", "2pw|1w|Pg||||||||||||||||||||"] {
+                let mut stage = Stage::new(scenario.clone());
+                stage.keys("w||||");
+                stage.keys(keys);
+                let mut pressed = Vec::new();
+                while stage.snapshot().losses.is_empty() {
+                    pressed.push(follow_advice(&mut stage));
+                    stage.keys(if stage.snapshot().run_until.is_some() {
+                        "||||||||||||||||||||"
+                    } else {
+                        "|"
+                    });
+                    assert!(
+                        pressed.len() < 12,
+                        "seed {seed}, {keys}, then {pressed:?}\n{}",
+                        stage.text(80, 24)
+                    );
+                }
+            }
+        }
+    }
+}
