@@ -29,6 +29,7 @@ mod snapshot;
 mod speed;
 mod step_focus;
 mod suggested_values;
+mod time_precision;
 mod told_read;
 
 pub use crate::{
@@ -67,4 +68,5 @@ pub use snapshot::{
 pub use speed::Speed;
 pub use step_focus::StepFocus;
 pub use suggested_values::{format_typed, next_value, offers};
+pub use time_precision::TimePrecision;
 pub use told_read::ToldRead;

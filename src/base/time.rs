@@ -82,15 +82,16 @@ impl ops::Add<SimDuration> for SimTime {
 }
 
 impl fmt::Display for SimTime {
-    /// Seconds with two decimals, `12.40s`; from an hour on as a clock shows it, `4:00:13.04`.
+    /// Seconds with two decimals, `12.40s`; from an hour on as a clock shows it, `4:00:13.04`. The alternate form,
+    /// `{:#}`, shows milliseconds.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const HOUR: u64 = 3_600;
-        let hundredths = self.0 / 10_000_000;
-        let (seconds, rest) = (hundredths / 100, hundredths % 100);
+        let (seconds, nanos) = (self.0 / 1_000_000_000, self.0 % 1_000_000_000);
+        let (rest, digits) = if f.alternate() { (nanos / 1_000_000, 3) } else { (nanos / 10_000_000, 2) };
         if seconds < HOUR {
-            return write!(f, "{seconds}.{rest:02}s");
+            return write!(f, "{seconds}.{rest:0digits$}s");
         }
-        write!(f, "{}:{:02}:{:02}.{rest:02}", seconds / HOUR, seconds / 60 % 60, seconds % 60)
+        write!(f, "{}:{:02}:{:02}.{rest:0digits$}", seconds / HOUR, seconds / 60 % 60, seconds % 60)
     }
 }
 

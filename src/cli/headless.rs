@@ -11,7 +11,7 @@ use crate::{
     base::Seed,
     check::{Verdict, convergence_blocker},
     classroom::course::unintroduced_terms,
-    lab::{self, ExpectationResult, LessonPrompt, Narrator, RunReport},
+    lab::{self, ExpectationResult, LessonPrompt, Narrator, RunReport, TimePrecision},
     scenario::Scenario,
 };
 
@@ -49,20 +49,20 @@ fn with_progress_message<T>(name: &str, work: impl FnOnce() -> T) -> T {
 /// `laggard run PRESET`.
 pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, out: &mut ConsoleOutput) -> u8 {
     out.print(&format!("{}  (seed {})\n", scenario.title, seed.0));
-    let mut lines: Vec<RunLine> = Vec::new();
+    let mut events = Vec::new();
     let report = with_progress_message(&scenario.title, || {
         lab::run(scenario, seed, |timeline, fact| {
-            if let Some(line) = (Narrator { timeline }).line(fact) {
-                let cause = line.cause.map_or_else(String::new, |cause| format!("  [{cause}]"));
-                let text = format!("{:>9}  {}{cause}", line.at.at.to_string(), line.text);
-                lines.push(RunLine {
-                    at: line.at,
-                    text,
-                    pattern: background_pattern(&fact.kind, &line.text),
-                });
-            }
+            let line = (Narrator { timeline }).line(fact);
+            events.extend(line.map(|line| (background_pattern(&fact.kind, &line.text), line)));
         })
     });
+    let precision = TimePrecision::of(events.iter().map(|(_, line)| line.at.at));
+    let mut lines: Vec<RunLine> = Vec::new();
+    for (pattern, line) in events {
+        let cause = line.cause.map_or_else(String::new, |cause| format!("  [{cause}]"));
+        let text = format!("{:>9}  {}{cause}", precision.format(line.at.at), line.text);
+        lines.push(RunLine { at: line.at, text, pattern });
+    }
     lines.extend(report.said.iter().map(|(at, prompt)| RunLine {
         at: *at,
         text: prompt_text(prompt),

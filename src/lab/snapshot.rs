@@ -20,7 +20,7 @@ use crate::{
 
 use super::{
     Branch, EventLine, Explanation, GoalAttempt, LessonPrompt, Notification, ObserverKnowledge,
-    ReplicaFreshness, SharedCommandLog, Speed, StepFocus, Timeline, TimelineMarkers, ToldRead,
+    ReplicaFreshness, SharedCommandLog, Speed, StepFocus, TimePrecision, Timeline, TimelineMarkers, ToldRead,
     chart::SpaceTimeDiagram,
     diagnosis::{DeliveryPreviews, RepairPlan},
     events::SnapshotCache,
@@ -354,6 +354,11 @@ impl Snapshot {
     /// The replica's vector of the focused key: every write that its value descends from, and the value's own.
     pub fn vector(&self, node: NodeId) -> VersionVector {
         self.view.replicas[node.index()].held[self.focus.index()].history()
+    }
+
+    /// The precision in which lists show the times of events.
+    pub fn time_precision(&self) -> TimePrecision {
+        TimePrecision::of(self.events.iter().map(|event| event.at.at))
     }
 
     pub fn is_running(&self) -> bool {

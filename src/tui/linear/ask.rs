@@ -13,7 +13,9 @@ use std::{cell::Cell, mem, sync::Arc};
 
 use crate::{
     check::Verdict,
-    lab::{CommandSource, Laboratory, LaboratoryRequest, LessonPrompt, RequestResult, Snapshot},
+    lab::{
+        CommandSource, Laboratory, LaboratoryRequest, LessonPrompt, RequestResult, Snapshot, TimePrecision,
+    },
     scenario::Scenario,
     tui::{
         knobs::{Knob, KnobDirection},
@@ -222,8 +224,9 @@ impl Repl {
 fn print_events(laboratory: &Laboratory, reported_step: &mut u64, say: LineOutput<'_>) -> bool {
     let step = laboratory.timeline().position().step;
     let events = laboratory.events_after(mem::replace(reported_step, step));
+    let precision = TimePrecision::of(events.iter().map(|event| event.at.at));
     for event in events.iter().rev() {
-        say(&format!("{} {}", event.at.at, event.text));
+        say(&format!("{} {}", precision.format(event.at.at), event.text));
     }
     !events.is_empty()
 }

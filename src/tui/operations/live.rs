@@ -8,7 +8,7 @@ use crate::{
         WriteOutcome, history,
         run_history::{Fault, FaultKind, RunOperation, Standing, Wrongs},
     },
-    lab::Snapshot,
+    lab::{Snapshot, TimePrecision},
     sentences::{
         anomaly_text, answer_text, guarantee_abbreviation, outcome_text, request_text, standing_text,
         write_outcome_text,
@@ -28,6 +28,7 @@ pub(crate) struct RunRows<'a> {
     pub(super) snapshot: &'a Snapshot,
     pub(super) wrongs: Wrongs,
     columns: Vec<TableColumn>,
+    precision: TimePrecision,
 }
 
 impl<'a> RunRows<'a> {
@@ -41,8 +42,9 @@ impl<'a> RunRows<'a> {
         let key = if keys.len() > 1 { widest(&mut keys.iter().map(|key| width(key))).max(3) } else { 0 };
         let kept = &snapshot.operations.operations;
         let level = widest(&mut kept.iter().map(|one| one.level.to_string().len())).clamp(5, 12);
+        let precision = snapshot.time_precision();
         let time =
-            widest(&mut kept.last().iter().map(|one| one.invoked.at.at.to_string().len())).clamp(8, 14);
+            widest(&mut kept.last().iter().map(|one| precision.format(one.invoked.at.at).len())).clamp(8, 14);
         let columns = [
             ("asked", time, time, 0),
             ("client", client.clamp(6, 8), client.clamp(6, 16), 1),
@@ -59,7 +61,7 @@ impl<'a> RunRows<'a> {
             drop_priority,
         };
         let wrongs = Wrongs::of(&snapshot.operations, &snapshot.anomaly_log);
-        Self { snapshot, wrongs, columns: columns.map(column).into() }
+        Self { snapshot, precision, wrongs, columns: columns.map(column).into() }
     }
 
     pub(crate) fn operation(&self, index: usize) -> Option<&'a RunOperation> {
@@ -150,7 +152,7 @@ impl RowSource for RunRows<'_> {
         let interval = Interval { from: operation.invoked.at.at.0, to };
         TableRow {
             cells: vec![
-                plain(format!("{:>8}", operation.invoked.at.at.to_string()), Dim),
+                plain(format!("{:>8}", self.precision.format(operation.invoked.at.at)), Dim),
                 plain(truncated(&self.client(operation)), Text),
                 plain(truncated(&self.key(operation)), Text),
                 what,

@@ -68,7 +68,8 @@ fn inspector_lines(paint: &Painter<'_>, width: u16, ui: &Ui, snapshot: &Snapshot
     let events = snapshot.events.iter().filter(|event| event.text.contains(&*view.name));
     let room = width.saturating_sub(10);
     for event in events.take(8) {
-        let time = paint.span(format!(" {:>8} ", event.at.at.to_string()), ColourRole::Dim);
+        let time =
+            paint.span(format!(" {:>8} ", snapshot.time_precision().format(event.at.at)), ColourRole::Dim);
         let text = wrap_words(&event.text, (room, room), 4, paint.glyphs.ellipsis);
         lines.extend(paint.hanging_lines(&time, text, ColourRole::Dim));
     }

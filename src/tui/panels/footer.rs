@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::{
     check::Tally,
-    lab::{ClockState, EventCategory, EventLine, Snapshot},
+    lab::{ClockState, EventCategory, EventLine, Snapshot, TimePrecision},
     terminal::paint::{ColourRole, Line, Painter, Rect, Span, cells, wrap_words},
     tui::{
         outage_label,
@@ -130,7 +130,7 @@ pub(crate) fn events_title(title: &str, ui: &Ui) -> String {
 }
 
 pub(crate) fn draw_events(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
-    let mut row = 0;
+    let (mut row, precision) = (0, snapshot.time_precision());
     // These could answer the question to the class.
     let is_shown = |event: &&EventLine| {
         !snapshot.has_question() || !matches!(event.category, EventCategory::Dropped | EventCategory::Anomaly)
@@ -139,7 +139,7 @@ pub(crate) fn draw_events(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot
         if row >= area.height {
             break;
         }
-        row += draw_event(paint, area, row, event);
+        row += draw_event(paint, area, row, (event, precision));
     }
     if snapshot.events.is_empty() {
         paint.text(area, 0, " nothing has happened yet", ColourRole::Dim);
@@ -149,7 +149,12 @@ pub(crate) fn draw_events(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot
 const MAX_EVENT_ROWS: usize = 2;
 
 /// Draws an event from `row` on. Returns the number of rows that it took.
-fn draw_event(paint: &mut Painter<'_>, area: Rect, row: u16, event: &EventLine) -> u16 {
+fn draw_event(
+    paint: &mut Painter<'_>,
+    area: Rect,
+    row: u16,
+    (event, precision): (&EventLine, TimePrecision),
+) -> u16 {
     use EventCategory::{
         Acknowledged, Anomaly, Died, Dropped, Effort, Failed, HeldBack, Hinted, Knob, StaleRead, Stored,
     };
@@ -170,7 +175,7 @@ fn draw_event(paint: &mut Painter<'_>, area: Rect, row: u16, event: &EventLine) 
         _ => ColourRole::Text,
     };
     let lead = Line::from(vec![
-        paint.span(format!("{:>8} ", event.at.at.to_string()), ColourRole::Dim),
+        paint.span(format!("{:>8} ", precision.format(event.at.at)), ColourRole::Dim),
         Span::styled(format!("{glyph} "), style),
     ]);
     paint.line(Rect { width: room, ..area }, row, &lead);

@@ -1,8 +1,9 @@
 //! The first minutes of somebody who is slow, or presses keys in another order than the advice says.
 
 use crate::{
-    base::Seed,
+    base::{Seed, SimDuration},
     lab::{EventCategory, StatusMessage},
+    net::{LatencyDistribution, LinkProfile, Network},
     scenario::{Scenario, lesson_names},
     tui::coach,
 };
@@ -145,5 +146,21 @@ fn the_advice_leads_every_partition_to_a_second_client_and_a_lost_write() {
                 }
             }
         }
+    }
+}
+
+#[test]
+fn events_that_are_milliseconds_apart_show_different_times() {
+    for (seed, millis) in SEEDS.zip([1, 2, 3, 9, 10, 80].into_iter().cycle()) {
+        let mut scenario = preset("favorite-color", seed);
+        let latency = LatencyDistribution::Fixed(SimDuration::millis(millis));
+        scenario.network = Network::new(3, LinkProfile::plain(latency));
+        let mut stage = Stage::new(scenario);
+        stage.wait(seed * 1_000);
+        stage.keys("w|");
+        let text = stage.text(80, 24);
+        let time = |row: &str| row.split_whitespace().next()?.strip_suffix('s')?.parse::<f64>().ok();
+        let times: Vec<f64> = text.lines().filter_map(time).collect();
+        assert!(times.len() == 3 && times[0] > times[2], "{text}");
     }
 }

@@ -74,7 +74,7 @@ fn sentences_are_whole(stage: &Stage) -> Result<(), TestCaseError> {
     let rows = rows(&buffer);
     let mut at = 0;
     for event in snapshot.events.iter().skip(stage.ui.scroll) {
-        let lead = format!("{:>8} ? ", event.at.at.to_string()).chars().count();
+        let lead = format!("{:>8} ? ", snapshot.time_precision().format(event.at.at)).chars().count();
         let Some(row) = rows.get(at).filter(|row| !row.is_empty()) else { break };
         let mut shown: String = row.chars().skip(lead).collect();
         if let Some(cause) = &event.cause {
