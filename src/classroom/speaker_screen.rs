@@ -21,7 +21,7 @@ use crate::{
         input::{self, InputEvent, InputStream},
         paint::{Painter, RemainingArea, bold, wrap},
         screen::Screen,
-        theme::{ColourRole, Glyphs, Theme},
+        theme::{ColourRole, Glyphs, ShapeAssignment, Theme},
     },
     tui::fit_qr_code,
 };
@@ -111,7 +111,11 @@ pub async fn run(
             last_bookmark = bookmark;
         }
         let drawn = screen.draw(|buffer| {
-            draw(&mut Painter { buffer, theme: &theme, glyphs }, &notes, view);
+            draw(
+                &mut Painter { buffer, theme: &theme, glyphs, shapes: &ShapeAssignment::default() },
+                &notes,
+                view,
+            );
             None
         });
         if drawn.is_err() {

@@ -10,13 +10,14 @@ use ratatui::{style::Modifier, symbols::border};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 pub(crate) use super::theme::{ColourRole, Glyphs};
-use super::theme::{Theme, compact_value, value_style};
+use super::theme::{ShapeAssignment, Theme, compact_value};
 
 /// Draws into the buffer of one picture.
 pub(crate) struct Painter<'a> {
     pub(crate) buffer: &'a mut Buffer,
     pub(crate) theme: &'a Theme,
     pub(crate) glyphs: &'static Glyphs,
+    pub(crate) shapes: &'a ShapeAssignment,
 }
 
 impl Painter<'_> {
@@ -54,7 +55,7 @@ impl Painter<'_> {
     }
 
     pub(crate) fn shape(&self, text: &str) -> &'static str {
-        self.glyphs.shape(value_style(text).shape)
+        self.glyphs.shape(self.shapes.shape_of(text))
     }
 
     /// Draws a line at row `row` of `area`. A line that is too long ends in an ellipsis.

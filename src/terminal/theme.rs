@@ -4,12 +4,14 @@
 mod colour;
 mod glyphs;
 mod roles;
+mod shapes;
 
 pub use colour::{ColourDepth, Hue, ValueShape, ValueStyle, value_style};
 pub(crate) use colour::{Rgb, ansi_index, compact_value};
 pub use glyphs::{ASCII, GlyphChoice, Glyphs, UNICODE};
 pub use roles::{ColourRole, Theme, ThemeKind};
 pub(crate) use roles::{QrCodeColour, visible_modifier};
+pub(crate) use shapes::ShapeAssignment;
 
 #[cfg(test)]
 pub(crate) mod tests;

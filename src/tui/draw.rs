@@ -43,8 +43,8 @@ const NEXT_MIN_HEIGHT: u16 = 15;
 /// Draws one picture. Gives the position of the cursor while the user types.
 pub fn draw(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Position> {
     let area = buffer.area;
-    let theme = ui.theme;
-    let paint = &mut Painter { buffer, theme: &theme, glyphs: ui.glyphs };
+    let (theme, shapes) = (ui.theme, ui.assign_shapes(snapshot));
+    let paint = &mut Painter { buffer, theme: &theme, glyphs: ui.glyphs, shapes: &shapes };
     ui.frame = LastFrame { size: area.as_size(), columns: ui.frame.columns, ..LastFrame::default() };
     if area.width < MIN_SIZE.0 || area.height < MIN_SIZE.1 {
         let ((width, height), Rect { width: own_width, height: own_height, .. }) = (MIN_SIZE, area);

@@ -43,11 +43,12 @@ pub fn size(replicas: usize) -> Size {
 
 /// `endpoints` are the client and the replica of the request at that moment, by the script of the preset.
 pub fn render_cluster(snapshot: &Snapshot, endpoints: Option<(ClientId, NodeId)>, theme: Theme) -> Buffer {
-    let ui = static_ui(endpoints, theme);
+    let mut ui = static_ui(endpoints, theme);
+    let shapes = ui.assign_shapes(snapshot);
     let size = size(snapshot.view.replicas.len());
     let mut buffer = Buffer::empty(Rect::from((Position::ORIGIN, size)));
     let mut rows = RemainingArea(buffer.area);
-    let paint = &mut Painter { buffer: &mut buffer, theme: &theme, glyphs: &UNICODE };
+    let paint = &mut Painter { buffer: &mut buffer, theme: &theme, glyphs: &UNICODE, shapes: &shapes };
     panels::draw_headline(paint, rows.take_top(1), snapshot);
     panels::draw_partitions(paint, rows.take_bottom(RESERVED_ROWS), &ui, snapshot);
     panels::draw_lost_writes(paint, rows.take_bottom(RESERVED_ROWS), snapshot);

@@ -7,6 +7,7 @@
 //! selection        replica and client that keys act on
 //! status_area      answer to the last key, warnings
 //! last_frame       positions in the last picture, for the mouse and the arrow keys
+//! value_shapes     values that need shapes of their own
 //! fog_mode         fog of war
 //! question_panel   votes of the class
 //! explanation_panel
@@ -37,6 +38,7 @@ mod status_area;
 mod stop_condition;
 mod stop_list;
 mod timeline_mark;
+mod value_shapes;
 mod verdict_list;
 
 use std::{mem, sync::Arc};
@@ -46,7 +48,7 @@ use crate::{
     classroom::participants::Classroom,
     lab::{LaboratoryRequest, Snapshot, StepFocus},
     sentences::Refusal,
-    terminal::theme::{Glyphs, Theme},
+    terminal::theme::{Glyphs, ShapeAssignment, Theme},
 };
 
 pub use super::views::View;
@@ -109,6 +111,7 @@ pub struct Ui {
     pub(crate) hint: usize,
     pub(crate) theme: Theme,
     pub(crate) glyphs: &'static Glyphs,
+    pub(crate) shapes: ShapeAssignment,
     pub(crate) options: UiOptions,
     /// Set while a picture is drawn for a file or a page: it has no keys and no advice.
     pub(crate) export: Option<ExportLayout>,
@@ -175,6 +178,12 @@ impl Ui {
         (self.status, self.class, self.options) = (old.status, old.class, old.options);
         self.status.clear();
         self.requested = SnapshotNeeds { fog: None, ..old.requested };
+    }
+
+    /// Gives the values of the next picture their shapes.
+    pub(crate) fn assign_shapes(&mut self, snapshot: &Snapshot) -> ShapeAssignment {
+        value_shapes::assign(&mut self.shapes, snapshot);
+        self.shapes.clone()
     }
 
     /// A title with its keys, except in an exported picture.

@@ -1,5 +1,6 @@
 //! Colours at each colour depth, and the colour and the shape of a value. Both depend on the value's text alone, so the
-//! same value looks the same everywhere. A value that names a colour is drawn in that colour.
+//! same value looks the same everywhere, unless another value has its shape already. A value that names a colour is drawn in
+//! that colour.
 
 use std::{borrow::Cow, sync::LazyLock};
 
@@ -181,10 +182,37 @@ pub enum ValueShape {
     Down,
     /// ★
     Star,
+    /// △, and the next five, are only for a value whose own shape another value has.
+    HollowUp,
+    /// ◇
+    HollowDiamond,
+    /// ☆
+    HollowStar,
+    /// ▽
+    HollowDown,
+    /// □
+    HollowSquare,
+    /// ◐
+    HalfDisc,
 }
 
 impl ValueShape {
-    pub const ALL: [Self; 6] = [Self::Up, Self::Disc, Self::Square, Self::Diamond, Self::Down, Self::Star];
+    pub const ALL: [Self; 12] = [
+        Self::Up,
+        Self::Disc,
+        Self::Square,
+        Self::Diamond,
+        Self::Down,
+        Self::Star,
+        Self::HollowUp,
+        Self::HollowDiamond,
+        Self::HollowStar,
+        Self::HollowDown,
+        Self::HollowSquare,
+        Self::HalfDisc,
+    ];
+    /// The number of shapes that a value can have by itself.
+    const SOLID: usize = 6;
 }
 
 /// The hues of Okabe and Ito, which people with every common kind of colour blindness can tell apart.
@@ -271,7 +299,7 @@ pub fn value_style(text: &str) -> ValueStyle {
     let hash = hash(text);
     let pick = |count: usize, hash: u64| usize::try_from(hash % count as u64).unwrap_or(0);
     ValueStyle {
-        shape: ValueShape::ALL[pick(ValueShape::ALL.len(), hash)],
+        shape: ValueShape::ALL[pick(ValueShape::SOLID, hash)],
         colour: ValueColour::Hashed(Hue::ALL[pick(Hue::ALL.len(), hash / 6)]),
     }
 }

@@ -35,7 +35,7 @@ impl GlyphChoice {
 /// One set of glyphs, each one column wide.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Glyphs {
-    shapes: [&'static str; 6],
+    shapes: [&'static str; ValueShape::ALL.len()],
     /// The index of this set in [`ColourRole::marks`].
     mark_index: usize,
     /// For bars and big letters.
@@ -71,7 +71,7 @@ pub struct Glyphs {
 
 /// Shapes and box lines.
 pub static UNICODE: Glyphs = Glyphs {
-    shapes: ["▲", "●", "■", "◆", "▼", "★"],
+    shapes: ["▲", "●", "■", "◆", "▼", "★", "△", "◇", "☆", "▽", "□", "◐"],
     mark_index: 0,
     block: "█",
     halves: ("▀", "▄"),
@@ -93,7 +93,7 @@ pub static UNICODE: Glyphs = Glyphs {
 
 /// Nothing beyond ASCII.
 pub static ASCII: Glyphs = Glyphs {
-    shapes: ["A", "o", "#", "+", "v", "*"],
+    shapes: ["A", "o", "#", "+", "v", "*", "@", "&", "$", "Y", "H", "Q"],
     mark_index: 1,
     block: "#",
     halves: ("#", "#"),

@@ -91,7 +91,7 @@ fn a_state_is_told_from_ordinary_text_without_colour_by_its_mark() {
 #[test]
 fn two_values_of_one_hue_or_shape_are_never_told_apart_by_colour_alone() {
     // Of all pairs that a class may write, each differs in its shape or in its word, and the word is always shown: what
-    // is left is that the six shapes are six in both sets.
+    // is left is that the shapes differ in both sets.
     for glyphs in [&UNICODE, &ASCII] {
         let shapes: BTreeSet<&str> = ValueShape::ALL.map(|shape| glyphs.shape(shape)).into();
         assert_eq!(shapes.len(), ValueShape::ALL.len());

@@ -381,6 +381,6 @@ pub(crate) fn selected_replica_details(ui: &Ui, snapshot: &Snapshot) -> (String,
 fn lines_to_text(ui: &Ui, lines: impl FnOnce(&Painter<'_>) -> Vec<Line<'static>>) -> String {
     let mut buffer = Buffer::empty(Rect::ZERO);
     let theme = ui.theme;
-    let paint = Painter { buffer: &mut buffer, theme: &theme, glyphs: ui.glyphs };
+    let paint = Painter { buffer: &mut buffer, theme: &theme, glyphs: ui.glyphs, shapes: &ui.shapes };
     join(lines(&paint).iter().map(|line| line.to_string().trim().to_owned()), "\n").trim().to_owned()
 }

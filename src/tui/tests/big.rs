@@ -26,6 +26,7 @@ fn spelled(text: &str) -> Vec<String> {
         buffer: &mut buffer,
         theme: &theme,
         glyphs: &crate::terminal::theme::UNICODE,
+        shapes: &crate::terminal::theme::ShapeAssignment::default(),
     };
     let size = PixelSize::all(paint.glyphs).last().expect("a size");
     let (area, style) = (paint.buffer.area, paint.style(ColourRole::Text));

@@ -1,5 +1,7 @@
 //! The first minutes of somebody who is slow, or presses keys in another order than the advice says.
 
+use std::collections::BTreeSet;
+
 use crate::{
     base::{Seed, SimDuration},
     lab::{EventCategory, StatusMessage},
@@ -162,5 +164,27 @@ fn events_that_are_milliseconds_apart_show_different_times() {
         let time = |row: &str| row.split_whitespace().next()?.strip_suffix('s')?.parse::<f64>().ok();
         let times: Vec<f64> = text.lines().filter_map(time).collect();
         assert!(times.len() == 3 && times[0] > times[2], "{text}");
+    }
+}
+
+#[test]
+fn two_values_on_the_screen_never_share_a_shape_and_a_held_value_keeps_its_own() {
+    for seed in SEEDS {
+        let mut stage = Stage::after(3, " ");
+        let mut held: [Option<(String, char)>; 3] = Default::default();
+        // Far more values than shapes; the first replica keeps its first one.
+        for number in 0..30 {
+            let (replica, value) = (number.min(1 + number % 2), format!("v{seed}x{number:02}"));
+            stage.keys(&format!("{}W{value}⏎", replica + 1));
+            let text = stage.text(80, 24);
+            let shape_of = |value: &str| {
+                let (before, _) = text.split_once(&format!(" {value}  ")).expect("on a card");
+                before.chars().next_back().expect("a shape")
+            };
+            held[replica] = Some((value.clone(), shape_of(&value)));
+            let shapes: BTreeSet<char> = held.iter().flatten().map(|(_, shape)| *shape).collect();
+            assert_eq!(shapes.len(), held.iter().flatten().count(), "{text}");
+            assert!(held.iter().flatten().all(|(value, shape)| shape_of(value) == *shape), "{text}");
+        }
     }
 }

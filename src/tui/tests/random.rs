@@ -69,7 +69,8 @@ fn sentences_are_whole(stage: &Stage) -> Result<(), TestCaseError> {
     let snapshot = stage.snapshot();
     let area = Rect::new(0, 0, 80, 60);
     let mut buffer = Buffer::empty(area);
-    let mut paint = Painter { buffer: &mut buffer, theme: &stage.ui.theme, glyphs: &UNICODE };
+    let mut paint =
+        Painter { buffer: &mut buffer, theme: &stage.ui.theme, glyphs: &UNICODE, shapes: &stage.ui.shapes };
     panels::draw_events(&mut paint, area, &stage.ui, &snapshot);
     let rows = rows(&buffer);
     let mut at = 0;
