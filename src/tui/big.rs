@@ -1,15 +1,19 @@
-//! The big mode, for the back row of a class: whether the replicas agree, what each one holds, which are stale and where the
-//! partition is, as large as possible.
+//! The big mode, for the back row of a class: the sentence, the last answer, whether the replicas agree, what each one holds,
+//! which are stale, the messages and the partition, as large as possible.
 //!
 //! ```text
-//!  ▸ 1 oslo         █▀▀ █▀▄ █▀▀ █▀▀ █▄ █        a row for each replica, those of one side of a partition together
-//!    ▲ w1           █ █ █▀▄ █▀▀ █▀▀ █ ▀█
-//!    ▮ fresh        ▀▀▀ ▀ ▀ ▀▀▀ ▀▀▀ ▀  ▀
-//!  ▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒ PARTITION ▒▒▒▒▒▒▒▒▒▒▒▒▒▒
-//!    2 lima         █▀▄ █   █ █ █▀▀        █▀▀ ▀█▀ ...
+//!  ▄▀▄ █▄ █ █▄ █ ▄  ▄▀▀▄ █ █                             the caption
+//!  ▸ 1 oslo  ▲ w1     █▀▀ █▀▄ █▀▀ █▀▀ █▄ █      ···      a row for each replica, those of one side of a partition
+//!    ▮ fresh          █ █ █▀▄ █▀▀ █▀▀ █ ▀█        ·      together; to their right the lanes of the messages
+//!    ann: OK, 1 of 3  ▀▀▀ ▀ ▀ ▀▀▀ ▀▀▀ ▀  ▀      ▲w1▾
+//!  ▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒ PARTITION ▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒
+//!    2 lima  ● w0     █▀▄ █   █ █ █▀▀   █▀▀ ▀█▀ ...
 //! ```
 //!
 //! Replicas without room for large letters are drawn as usual below a line that says so.
+
+mod caption;
+mod lanes;
 
 use ratatui::{
     layout::Rect,
@@ -20,7 +24,7 @@ use crate::{
     base::NodeId,
     lab::{ReplicaFreshness, Snapshot},
     terminal::{
-        paint::{Painter, RemainingArea, bold},
+        paint::{Painter, RemainingArea, bold, cells},
         theme::ColourRole,
     },
 };
@@ -32,11 +36,17 @@ use super::{
     panels,
     ui::Ui,
 };
+use caption::CaptionLayout;
+use lanes::MessageLanes;
 
-/// Columns for the name, the version and the state of a replica in small letters.
-const GUTTER: u16 = 18;
+/// Columns for the name, the state and the clients of a replica in small letters.
+const GUTTER: u16 = 21;
+/// Columns between the value and the state.
+const STATE_GAP: u16 = 3;
 /// Columns for the summary beside the headline.
 const SUMMARY_WIDTH: u16 = 30;
+/// On the line below the caption.
+const RULE_TITLE: &str = "replicas";
 /// Every replica has room for this word, so that nothing moves when one falls behind.
 const USUAL_STATE: &str = "STALE";
 
@@ -56,6 +66,26 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &
     let losses = rows.take_bottom(u16::from(!snapshot.losses.is_empty()));
     panels::draw_lost_writes(paint, losses, snapshot);
     panels::draw_partitions(paint, partitions, ui, snapshot);
+    let count = cells(snapshot.view.replicas.len());
+    let smallest = PixelSize::all(paint.glyphs).last().map_or(0, |size| size.rows());
+    // A row for the headline, and one between two sides.
+    let needed = count.saturating_mul(smallest).saturating_add(cells(snapshot.view.sides.len().max(1)));
+    let caption = CaptionLayout::fit(paint, rows.0.height.saturating_sub(needed), ui, snapshot);
+    if snapshot.has_question() && !caption.is_large() {
+        let caption =
+            CaptionLayout::fit(paint, rows.0.height.saturating_sub(count.saturating_add(1)), ui, snapshot);
+        if caption.is_large() {
+            caption.draw(paint, rows.take_top(caption.rows), ui, snapshot);
+            return draw_list(paint, rows, (ui, snapshot));
+        }
+    }
+    caption.draw(paint, rows.take_top(caption.rows), ui, snapshot);
+    // A large headline matters more than this line.
+    if rows.0.height > needed.saturating_add(smallest) {
+        let rule = rows.take_top(1);
+        paint.rule(rule, RULE_TITLE);
+        panels::draw_next_on_rule(paint, rule, RULE_TITLE, ui, snapshot);
+    }
     match fit_layout(paint, rows.0, snapshot) {
         Some(layout) => draw_all(paint, rows, layout, (ui, snapshot)),
         None => draw_some(paint, rows, (ui, snapshot)),
@@ -68,7 +98,7 @@ fn fit_layout(paint: &Painter<'_>, area: Rect, snapshot: &Snapshot) -> Option<Bi
     let count = u16::try_from(snapshot.view.replicas.len()).ok()?;
     let partitions = u16::try_from(snapshot.view.sides.len()).ok()?.saturating_sub(1);
     for (index, replica) in sizes.iter().enumerate() {
-        if index + 1 < sizes.len() && !fits_width(*replica, area.width, snapshot) {
+        if index + 1 < sizes.len() && !fits_width(paint, *replica, area.width, snapshot) {
             continue;
         }
         for headline in sizes[index..].iter().copied().map(Some).chain([None]) {
@@ -89,15 +119,16 @@ fn fit_layout(paint: &Painter<'_>, area: Rect, snapshot: &Snapshot) -> Option<Bi
     None
 }
 
-/// True if every value and state fits beside the gutter.
-fn fits_width(size: PixelSize, width: u16, snapshot: &Snapshot) -> bool {
-    let text_width = |text: &str| size.width(text).unwrap_or(0);
+/// True if every value fits between the gutter and the lanes, with its state in the next smaller size.
+fn fits_width(paint: &Painter<'_>, size: PixelSize, width: u16, snapshot: &Snapshot) -> bool {
+    let smaller = size.and_smaller(paint.glyphs).nth(1).unwrap_or(size);
+    let state_width = |text: &str| smaller.width(text).unwrap_or(0);
+    let room = width.saturating_sub(GUTTER + STATE_GAP + lanes::width(width));
     (0..snapshot.view.replicas.len()).all(|index| {
         let state = status_word(snapshot, index).map_or(USUAL_STATE, |(_, word)| word);
-        let state = text_width(state).max(text_width(USUAL_STATE));
+        let state = state_width(state).max(state_width(USUAL_STATE));
         // A value that has no large letters is drawn in small ones.
-        let value = text_width(&value_text(snapshot, index));
-        GUTTER + value + 2 * text_width("I") / 3 + state <= width
+        size.width(&value_text(snapshot, index)).unwrap_or(0).saturating_add(state) <= room
     })
 }
 
@@ -127,7 +158,7 @@ fn status_word(snapshot: &Snapshot, index: usize) -> Option<(ColourRole, &'stati
     }
 }
 
-/// Draws every replica, with the partition between its sides.
+/// Draws every replica, with the partition between its sides, and the messages.
 fn draw_all(
     paint: &mut Painter<'_>,
     mut rows: RemainingArea,
@@ -140,18 +171,33 @@ fn draw_all(
     let sides = &snapshot.view.sides;
     let everybody: Vec<NodeId> = (0..snapshot.view.replicas.len()).map(NodeId::at).collect();
     let sides = if sides.len() > 1 { &sides[..] } else { &[everybody] };
+    let width = rows.0.width.saturating_sub(lanes::width(rows.0.width));
+    let lanes = Rect { x: rows.0.x + width, width: rows.0.width - width, ..rows.0 };
+    let mut partitions = Vec::new();
     for (index, side) in sides.iter().enumerate() {
         if index > 0 {
+            partitions.push(rows.0.y);
             draw_partition(paint, rows.take_top(1));
         }
         for node in side {
-            let area = rows.take_top(layout.replica.rows());
+            let area = Rect { width, ..rows.take_top(layout.replica.rows()) };
             draw_replica(paint, area, layout.replica, (node.index(), ui, snapshot));
             if let Some(card) = ui.frame.cards.get_mut(node.index()) {
                 *card = area;
             }
             rows.take_top(layout.gap);
         }
+    }
+    MessageLanes { area: lanes, replicas: &ui.frame.cards, partitions: &partitions }.draw(paint, snapshot);
+}
+
+/// A line for each replica, where a large question needs the room.
+fn draw_list(paint: &mut Painter<'_>, mut rows: RemainingArea, (ui, snapshot): (&mut Ui, &Snapshot)) {
+    panels::draw_headline(paint, rows.take_top(1), snapshot);
+    for index in 0..snapshot.view.replicas.len() {
+        let row = rows.take_top(1);
+        paint.line(row, 0, &cluster::summary_line(paint, (ui, snapshot), NodeId::at(index), row.width));
+        ui.frame.cards[index] = row;
     }
 }
 
@@ -204,7 +250,7 @@ fn draw_partition(paint: &mut Painter<'_>, area: Rect) {
     paint.line(middle, 0, &Line::styled(word, style));
 }
 
-/// Draws the value and the state in large letters, if they fit.
+/// Draws the value and the state in the largest letters that fit. The value has priority.
 fn draw_replica(
     paint: &mut Painter<'_>,
     area: Rect,
@@ -215,18 +261,21 @@ fn draw_replica(
     let node = NodeId::at(index);
     paint.lines(gutter, &cluster::summary_lines(paint, (ui, snapshot), node, gutter.width.saturating_sub(1)));
     let mut room = Rect { x: gutter.right(), width: area.width - gutter.width, ..area };
-    if let Some((role, word)) = status_word(snapshot, index)
-        && let Some(wide) = pixel_size.width(word)
-        && wide + 1 < room.width
+    let (text, state) = (value_text(snapshot, index), status_word(snapshot, index));
+    let sizes = pixel_size.and_smaller(paint.glyphs);
+    let value_size = sizes.clone().find(|size| !text.is_empty() && size.fits(&text, room.width));
+    // A value in small letters gets half of the room.
+    let used = value_size.and_then(|size| size.width(&text)).unwrap_or(room.width / 2);
+    if let Some((role, word)) = state
+        && let Some(size) =
+            sizes.clone().find(|size| size.fits(word, room.width.saturating_sub(used + STATE_GAP)))
     {
-        let at = Rect { x: room.right() - wide - 1, width: wide, ..room };
-        draw_large_text(paint, at, pixel_size, word, bold(paint.style(role)));
-        room.width -= wide + 2;
+        room.width -= size.width(word).unwrap_or(0) + 1;
+        let at = Rect { x: room.right(), y: room.y + room.height.saturating_sub(size.rows()) / 2, ..area };
+        draw_large_text(paint, at, size, word, bold(paint.style(role)));
     }
-    let text = value_text(snapshot, index);
-    if pixel_size.width(&text).is_some_and(|wide| wide <= room.width && !text.is_empty()) {
-        draw_large_text(paint, room, pixel_size, &text, paint.theme.value(&text));
-        return;
+    if let Some(size) = value_size {
+        return draw_large_text(paint, room, size, &text, paint.theme.value(&text));
     }
     let plain = cluster::value_spans(paint, (ui, snapshot), node, room.width.into());
     let plain = plain.into_iter().map(|span| Span::styled(span.content, bold(span.style)));

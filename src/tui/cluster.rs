@@ -22,9 +22,10 @@ use crate::{
 };
 
 use super::ui::{ClusterLayout, Ui};
-pub(super) use card::{summary_line, summary_lines, value_spans};
+pub(super) use card::{answer_text, summary_line, summary_lines, value_spans};
 pub(super) use card_layout::{CardLayout, CardSize};
 use card_layout::{LayoutGeometry, ZoneBox};
+pub(super) use motion::{index_on_path, label as message_label, priority as message_priority};
 
 /// Draws the cluster. Returns its layout.
 pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> CardLayout {

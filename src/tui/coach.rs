@@ -220,7 +220,7 @@ pub(super) fn narration(ui: &Ui, snapshot: &Snapshot) -> Option<Narration> {
     let script = &snapshot.script;
     let text = match (script.said.as_ref()?, &script.claim_result) {
         // It stands below the picture.
-        (LessonPrompt::Question { .. }, _) if matches!(ui.overlay, Overlay::Question) => {
+        (LessonPrompt::Question { .. }, _) if matches!(ui.overlay, Overlay::Question) && !ui.is_big() => {
             "What do you expect?".into()
         }
         (LessonPrompt::Text(text), _) if script.changed_by_user => {

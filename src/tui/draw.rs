@@ -37,9 +37,6 @@ const SITUATION_MIN_HEIGHT: u16 = 22;
 
 const NEXT_VIEW: &str = "Tab: next view";
 
-/// Above this height, big mode has a row about the next event.
-const NEXT_MIN_HEIGHT: u16 = 15;
-
 /// Draws one picture. Gives the position of the cursor while the user types.
 pub fn draw(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Position> {
     let area = buffer.area;
@@ -71,8 +68,11 @@ fn draw_body(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) {
         ui.frame.hints = panels::draw_key_hints(paint, rest.take_bottom(1), hints);
         return fog::draw(paint, rest.0, ui, snapshot);
     }
-    let advice = panels::advice_rows(area, ui, snapshot);
-    panels::draw_advice(paint, rest.take_top(advice), ui, snapshot);
+    // The big cluster has a caption in place of the advice.
+    if ui.options.big == Toggle::Off || ui.view != View::Cluster {
+        let advice = panels::advice_rows(area, ui, snapshot);
+        panels::draw_advice(paint, rest.take_top(advice), ui, snapshot);
+    }
     if ui.options.big == Toggle::On {
         return draw_big_mode(paint, rest, ui, snapshot);
     }
@@ -97,7 +97,7 @@ fn draw_body(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) {
     }
 }
 
-/// Below the advice: one view, and a line that ends in the only key hint.
+/// One view, and a line that ends in the only key hint.
 fn draw_big_mode(paint: &mut Painter<'_>, mut rest: RemainingArea, ui: &mut Ui, snapshot: &Snapshot) {
     let foot = rest.take_bottom(1);
     if ui.export.is_none() {
@@ -118,9 +118,6 @@ fn draw_big_mode(paint: &mut Painter<'_>, mut rest: RemainingArea, ui: &mut Ui, 
         let below = rest.take_bottom(u16::try_from(needed).unwrap_or(u16::MAX).clamp(1, max));
         panels::draw_details_panel(paint, (rest.take_bottom(1), below), ui, snapshot);
     }
-    if rest.0.height > NEXT_MIN_HEIGHT {
-        panels::draw_next_message(paint, rest.take_bottom(1), ui, snapshot);
-    }
     big::draw(paint, rest.0, ui, snapshot);
 }
 
@@ -128,7 +125,7 @@ fn draw_overlays(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) -> O
     let area = paint.buffer.area;
     panels::draw_summary_page(paint, Rect { height: area.height - 1, ..area }, ui, snapshot);
     // The status line stays visible.
-    let below = if ui.options.big == Toggle::On && ui.fog == FogMode::Off { 1 } else { 2 };
+    let below = if ui.is_big() { 1 } else { 2 };
     panels::draw_question(paint, Rect { height: area.height - below, ..area }, ui);
     let cursor = panels::draw_overlay(paint, Rect { height: area.height - 1, ..area }, ui, snapshot);
     if let Some(problem) = ui.status.warnings.first().filter(|_| ui.export.is_none()) {

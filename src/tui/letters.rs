@@ -1,5 +1,6 @@
 //! Large letters, five pixels high: capitals, digits and the signs in names, numbers and addresses. A text with another character
-//! is not drawn large. The smallest pixel is a column and half a row; without half blocks, a column and a row.
+//! is not drawn large. The usual pixel is a column and half a row; narrow letters have half the width. Without block
+//! characters the smallest pixel is a column and a row.
 
 use ratatui::{
     layout::{Position, Rect},
@@ -7,7 +8,7 @@ use ratatui::{
 };
 
 use crate::terminal::{
-    paint::Painter,
+    paint::{Painter, join},
     theme::{ASCII, Glyphs},
 };
 
@@ -16,24 +17,40 @@ const HEIGHT: u16 = 5;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct PixelSize {
-    pub(super) columns: u16,
-    pub(super) half_rows: u16,
+    half_columns: u16,
+    half_rows: u16,
 }
 
 impl PixelSize {
-    /// The sizes that a set of glyphs can draw, the largest first.
+    /// The sizes that a set of glyphs can draw, the largest first, without narrow letters.
     pub(super) fn all(glyphs: &'static Glyphs) -> &'static [Self] {
-        const fn size(columns: u16, half_rows: u16) -> PixelSize {
-            PixelSize { columns, half_rows }
+        let sizes = Self::with_narrow(glyphs);
+        &sizes[..sizes.partition_point(|size| size.half_columns > 1)]
+    }
+
+    /// The same, and then narrow letters if the glyphs can draw them.
+    pub(super) fn with_narrow(glyphs: &'static Glyphs) -> &'static [Self] {
+        const fn size(half_columns: u16, half_rows: u16) -> PixelSize {
+            PixelSize { half_columns, half_rows }
         }
-        const HALVES: [PixelSize; 4] = [size(4, 4), size(3, 3), size(2, 2), size(1, 1)];
-        const WHOLE: [PixelSize; 3] = [size(4, 4), size(2, 2), size(1, 2)];
-        if glyphs == &ASCII { &WHOLE } else { &HALVES }
+        const BLOCKS: [PixelSize; 5] = [size(8, 4), size(6, 3), size(4, 2), size(2, 1), size(1, 1)];
+        const WHOLE: [PixelSize; 3] = [size(8, 4), size(4, 2), size(2, 2)];
+        if glyphs == &ASCII { &WHOLE } else { &BLOCKS }
+    }
+
+    /// This size and all smaller ones, narrow letters included.
+    pub(super) fn and_smaller(self, glyphs: &'static Glyphs) -> impl Iterator<Item = Self> + Clone {
+        Self::with_narrow(glyphs).iter().copied().skip_while(move |size| *size != self)
     }
 
     /// The height of a line of letters.
     pub(super) fn rows(self) -> u16 {
         (HEIGHT * self.half_rows).div_ceil(2)
+    }
+
+    /// The height of a line with the blank pixel below it.
+    pub(super) fn line_rows(self) -> u16 {
+        (HEIGHT + 1) * self.half_rows / 2
     }
 
     /// `None` if a character has no large letter.
@@ -42,7 +59,29 @@ impl PixelSize {
         for letter in text.chars() {
             pixels = pixels.checked_add(u16::try_from(letter_pixels(letter)?[0].len()).ok()? + 1)?;
         }
-        pixels.saturating_sub(1).checked_mul(self.columns)
+        Some(pixels.saturating_sub(1).checked_mul(self.half_columns)?.div_ceil(2))
+    }
+
+    pub(super) fn fits(self, text: &str, columns: u16) -> bool {
+        self.width(text).is_some_and(|width| width <= columns)
+    }
+
+    /// Joins words to lines of at most `columns`. `None` if a word is too long or has no large letters.
+    pub(super) fn wrap<'a>(
+        self,
+        words: impl Iterator<Item = &'a str>,
+        gap: &str,
+        columns: u16,
+    ) -> Option<Vec<String>> {
+        let mut lines: Vec<String> = Vec::new();
+        for word in words {
+            match lines.last_mut() {
+                Some(line) if self.fits(&format!("{line}{gap}{word}"), columns) => line.extend([gap, word]),
+                _ if self.fits(word, columns) => lines.push(word.to_owned()),
+                _ => return None,
+            }
+        }
+        Some(lines)
     }
 }
 
@@ -56,36 +95,27 @@ pub(super) fn draw_large_text(
 ) {
     let plain = Modifier::REVERSED | Modifier::UNDERLINED | Modifier::DIM | Modifier::ITALIC;
     let style = style.remove_modifier(plain);
-    let mut x = area.x;
-    for (place, letter) in text.chars().filter_map(letter_pixels).enumerate() {
-        // The column between two letters has their style, too: a theme may draw a background.
-        let before = if place > 0 { pixel_size.columns } else { 0 };
-        let width = u16::try_from(letter[0].len()).unwrap_or(0) * pixel_size.columns;
-        for column in 0..before + width {
-            let pixel = column.checked_sub(before).map(|column| usize::from(column / pixel_size.columns));
-            for row in 0..pixel_size.rows().min(area.height) {
-                if x + column >= area.right() {
-                    return;
-                }
-                let lit = |half: u16| {
-                    let line = letter.get(usize::from(half / pixel_size.half_rows));
-                    line.zip(pixel).is_some_and(|(line, pixel)| line.as_bytes().get(pixel) == Some(&b'#'))
-                };
-                let (upper, lower) = paint.glyphs.halves;
-                let symbol = match (lit(2 * row), lit(2 * row + 1)) {
-                    (true, true) => paint.glyphs.block,
-                    (true, false) => upper,
-                    (false, true) => lower,
-                    (false, false) => " ",
-                };
-                paint.cell(Position::new(x + column, area.y + row), symbol, style);
-            }
+    let letters: Vec<[&str; 5]> = text.chars().filter_map(letter_pixels).collect();
+    let pixels: [String; 5] =
+        std::array::from_fn(|line| join(letters.iter().map(|letter| letter[line]), "."));
+    let lit = |half_column: u16, half_row: u16| {
+        let line = pixels.get(usize::from(half_row / pixel_size.half_rows));
+        let pixel =
+            line.and_then(|line| line.as_bytes().get(usize::from(half_column / pixel_size.half_columns)));
+        usize::from(pixel == Some(&b'#'))
+    };
+    // The cells between two letters have their style, too: a theme may draw a background.
+    for column in 0..pixel_size.width(text).unwrap_or(0).min(area.width) {
+        for row in 0..pixel_size.rows().min(area.height) {
+            let (x, y) = (2 * column, 2 * row);
+            let quarters = lit(x, y) + 2 * lit(x + 1, y) + 4 * lit(x, y + 1) + 8 * lit(x + 1, y + 1);
+            let symbol = paint.glyphs.quadrants[quarters];
+            paint.cell(Position::new(area.x + column, area.y + row), symbol, style);
         }
-        x += before + width;
     }
 }
 
-/// Small letters look like capitals.
+/// Small letters look like capitals. `@` has no large letter: the names of participants must stay text, so that they can be hidden.
 fn letter_pixels(letter: char) -> Option<[&'static str; 5]> {
     Some(match letter.to_ascii_uppercase() {
         'A' => [".#.", "#.#", "###", "#.#", "#.#"],
@@ -139,6 +169,12 @@ fn letter_pixels(letter: char) -> Option<[&'static str; 5]> {
         ')' => ["#.", ".#", ".#", ".#", "#."],
         '%' => ["#.#", "..#", ".#.", "#..", "#.#"],
         '*' => ["...", "#.#", ".#.", "#.#", "..."],
+        '\'' | '’' => ["#", "#", ".", ".", "."],
+        '"' => ["#.#", "#.#", "...", "...", "..."],
+        ';' => ["..", ".#", "..", ".#", "#."],
+        '<' => ["..#", ".#.", "#..", ".#.", "..#"],
+        '>' => ["#..", ".#.", "..#", ".#.", "#.."],
+        '`' => ["#.", ".#", "..", "..", ".."],
         _ => return None,
     })
 }
@@ -150,7 +186,7 @@ mod tests {
     use super::*;
     use crate::terminal::theme::UNICODE;
 
-    const KNOWN: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 -+=_.:,!?/()%*";
+    const KNOWN: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 -+=_.:,!?/()%*'\";<>`";
 
     #[test]
     fn every_letter_is_told_from_every_other_and_has_straight_edges() {
@@ -167,8 +203,8 @@ mod tests {
     #[test]
     fn a_text_is_as_wide_as_it_says() {
         for glyphs in [&UNICODE, &ASCII] {
-            for grain in PixelSize::all(glyphs) {
-                assert_eq!(grain.width("IT"), Some(7 * grain.columns));
+            for grain in PixelSize::with_narrow(glyphs) {
+                assert_eq!(grain.width("IT"), Some((7 * grain.half_columns).div_ceil(2)));
                 assert_eq!(grain.width("千"), None);
                 assert_eq!(grain.width(""), Some(0));
                 assert_eq!(grain.width(&"M".repeat(20_000)), None);

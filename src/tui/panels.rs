@@ -19,7 +19,6 @@ pub(super) use header::{advice_rows, draw_advice, draw_header, sentence_rows};
 pub(super) use overlay::draw_overlay;
 pub(super) use question::{draw_question, question_rows};
 pub(super) use situation::{
-    draw_headline, draw_lost_writes, draw_next_message, draw_next_on_rule, draw_partitions, draw_situation,
-    headline_lines,
+    draw_headline, draw_lost_writes, draw_next_on_rule, draw_partitions, draw_situation, headline_lines,
 };
 pub(super) use summary_page::draw_summary_page;

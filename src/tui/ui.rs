@@ -186,6 +186,11 @@ impl Ui {
         self.shapes.clone()
     }
 
+    /// The fog has no big mode.
+    pub(crate) fn is_big(&self) -> bool {
+        self.options.big == Toggle::On && self.fog == FogMode::Off
+    }
+
     /// A title with its keys, except in an exported picture.
     pub(crate) fn title_with_keys(&self, title: &str, keys: &str) -> String {
         if keys.is_empty() || self.export.is_some() { title.to_owned() } else { format!("{title} ({keys})") }

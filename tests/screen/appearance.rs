@@ -127,7 +127,8 @@ fn the_big_mode_and_the_remote_are_switched_on_by_flags() {
     pty.wait_text("REMOTE");
     pty.wait_text("█▀▄");
     pty.send("\x1b[6~");
-    pty.wait_text("Three cities hold");
+    // The sentence itself has large letters.
+    pty.wait_text("(1/5)");
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);
 }

@@ -40,8 +40,8 @@ pub struct Glyphs {
     mark_index: usize,
     /// For bars and big letters.
     pub block: &'static str,
-    /// Upper and lower half of a block.
-    pub halves: (&'static str, &'static str),
+    /// Parts of a block, by the sum of their quarters: upper left 1, upper right 2, lower left 4, lower right 8.
+    pub quadrants: [&'static str; 16],
     /// Filled and empty.
     pub meter: (&'static str, &'static str),
     /// Horizontal and vertical.
@@ -74,7 +74,7 @@ pub static UNICODE: Glyphs = Glyphs {
     shapes: ["▲", "●", "■", "◆", "▼", "★", "△", "◇", "☆", "▽", "□", "◐"],
     mark_index: 0,
     block: "█",
-    halves: ("▀", "▄"),
+    quadrants: [" ", "▘", "▝", "▀", "▖", "▌", "▞", "▛", "▗", "▚", "▐", "▜", "▄", "▙", "▟", "█"],
     meter: ("▮", "▯"),
     line: ("─", "│"),
     causal: ["━", "╌", "·"],
@@ -96,7 +96,7 @@ pub static ASCII: Glyphs = Glyphs {
     shapes: ["A", "o", "#", "+", "v", "*", "@", "&", "$", "Y", "H", "Q"],
     mark_index: 1,
     block: "#",
-    halves: ("#", "#"),
+    quadrants: [" ", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#"],
     meter: ("#", "-"),
     line: ("-", "|"),
     causal: ["=", "-", "."],

@@ -276,10 +276,11 @@ pub(crate) fn all_glyphs(glyphs: &Glyphs) -> Vec<&'static str> {
     let mut all: Vec<&str> = ValueShape::ALL.map(|shape| glyphs.shape(shape)).into();
     all.extend(ColourRole::ALL.map(|role| glyphs.mark(role)));
     all.extend([glyphs.block, glyphs.dot, glyphs.ellipsis, glyphs.anomaly]);
-    let pairs = [glyphs.halves, glyphs.meter, glyphs.line, glyphs.slants, glyphs.clock, glyphs.check_marks];
+    let pairs = [glyphs.meter, glyphs.line, glyphs.slants, glyphs.clock, glyphs.check_marks];
     all.extend(pairs.into_iter().flat_map(|(one, two)| [one, two]));
     all.extend(glyphs.arrows.into_iter().chain(glyphs.causal).chain(glyphs.levels));
     all.extend(glyphs.bars.concat());
+    all.extend(glyphs.quadrants);
     for frame in [&glyphs.frame, &glyphs.selected_frame] {
         all.extend([frame.top_left, frame.top_right, frame.bottom_left, frame.bottom_right]);
         all.extend([

@@ -26,6 +26,7 @@ use crate::{
 };
 
 use super::card_layout::{CardLayout, CardSize, LayoutGeometry};
+pub(crate) use badges::answer_text;
 use badges::{badges, clients_line, describe_last_answer, fit_badges, min_width, tile_badges};
 use context::CardContext;
 use text::{Verbosity, fit_state, member_line, state, traffic, unconfirmed, upstream_line, value, vector};

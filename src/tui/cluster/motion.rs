@@ -129,11 +129,7 @@ impl Streets<'_> {
         // A message that the link will lose covers half its path. Until then it looks like any other.
         let is_stopped = message.is_blocked() || message.is_lost();
         let length = if is_stopped { self.blocked_length(&path) } else { path.len() };
-        let now = self.snapshot.view.position.at;
-        let flight = message.arrives.since(message.sent).0.max(1);
-        let flown = message.held_since().unwrap_or(now).since(message.sent).0.min(flight);
-        let index = u128::from(flown) * length.saturating_sub(1) as u128 / u128::from(flight);
-        let index = usize::try_from(index).unwrap_or(0);
+        let index = index_on_path(message, length, self.snapshot);
         let Some(at) = path.get(index) else { return };
         let (from, to) = (message.from.index(), message.to.index());
         let [.., up, down] = paint.glyphs.arrows;
@@ -183,8 +179,16 @@ impl Streets<'_> {
     }
 }
 
+/// The cell that a message has reached on a path of `length` cells.
+pub(crate) fn index_on_path(message: &MessageView, length: usize, snapshot: &Snapshot) -> usize {
+    let flight = message.arrives.since(message.sent).0.max(1);
+    let flown = message.held_since().unwrap_or(snapshot.view.position.at).since(message.sent).0.min(flight);
+    let index = u128::from(flown) * length.saturating_sub(1) as u128 / u128::from(flight);
+    usize::try_from(index).unwrap_or(0)
+}
+
 /// Labels are drawn in this order, while there is room: clients' writes, requests and answers, gossip.
-fn priority(message: &MessageView) -> (bool, bool) {
+pub(crate) fn priority(message: &MessageView) -> (bool, bool) {
     (message.kind.is_gossip(), message.carries.is_none())
 }
 
@@ -204,7 +208,12 @@ fn arrow(paint: &Painter<'_>, from: Position, to: Position) -> &'static str {
 }
 
 /// The shape of its value and its write, or the kind of message.
-fn label(paint: &Painter<'_>, snapshot: &Snapshot, message: &MessageView, arrow: &str) -> (String, Style) {
+pub(crate) fn label(
+    paint: &Painter<'_>,
+    snapshot: &Snapshot,
+    message: &MessageView,
+    arrow: &str,
+) -> (String, Style) {
     use MessageKind::{
         Compare, Digest, Heartbeat, Hint, HintAck, Read, ReadReply, Repair, RepairAck, Sync, SyncReply,
         Write, WriteAck,

@@ -30,6 +30,10 @@ impl QuestionPanel {
                 let voted = format!("{voted} of {phones} phones have voted");
                 let voted = Some((voted, ColourRole::Text)).filter(|_| phones > 0);
                 let below = voted.into_iter().chain([(key_help(width), ColourRole::Dim)]).collect();
+                if ui.is_big() {
+                    // The question stands above the replicas.
+                    return Some(Self { title: "PREDICT".into(), text: Vec::new(), question, below });
+                }
                 (format!("PREDICT: {}", question.text), below)
             }
             QuestionPhase::Locked => {

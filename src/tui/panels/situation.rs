@@ -58,12 +58,6 @@ fn describe_delivery(message: &MessageView, snapshot: &Snapshot) -> String {
     }
 }
 
-/// The next message, in a row of its own.
-pub(crate) fn draw_next_message(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
-    let text = join(no_partition(snapshot).into_iter().chain(next_message(ui, snapshot)), "  ");
-    paint.text(area, 0, format!(" {text}"), ColourRole::Text);
-}
-
 /// `None`: a partition has a line of its own.
 fn no_partition(snapshot: &Snapshot) -> Option<String> {
     snapshot.view.partitions.is_empty().then(|| "no partition".to_owned())

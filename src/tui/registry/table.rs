@@ -209,7 +209,7 @@ actions! {
     Names "names" Views Hidden "names" also "privacy participants", Main: key('@') =>
         "Put numbers for the names of all who joined by phone, wherever they stand on the screen, or show them again.",
     Big "big" Views Hidden "big", Main: key('b') =>
-        "The big mode for projectors, or back: agreement and values in large letters, one view at a time.",
+        "The big mode for projectors, or back: sentences, answers and values in large letters, one view at a time.",
     Copy "copy" Program Hidden "copy", Main History: key('y'); Choice Help: Control('y') =>
         "Copy what is chosen to the terminal's clipboard: the explanation, the replica's line, the event or operation; in a list, its line.",
     CopyCommand "copy-command" Program Hidden "copy command", Main: key('Y') =>

@@ -2,7 +2,9 @@
 //! the partition is.
 
 use crate::{
-    terminal::theme::{ASCII, ColourRole},
+    lab::LessonPrompt,
+    scenario::{Scenario, lesson_names},
+    terminal::theme::{ASCII, ColourRole, UNICODE},
     tui::{
         letters::{PixelSize, draw_large_text},
         ui::View,
@@ -15,9 +17,9 @@ use super::{
     stage::{Stage, favourite_colour},
 };
 
-/// The rows of half blocks that spell a text, at one pixel a column.
-fn spelled(text: &str) -> Vec<String> {
-    let mut buffer = ratatui::buffer::Buffer::empty(ratatui::layout::Rect::new(0, 0, 80, 3));
+/// The rows of blocks that spell a text.
+fn spelled(text: &str, size: PixelSize) -> Vec<String> {
+    let mut buffer = ratatui::buffer::Buffer::empty(ratatui::layout::Rect::new(0, 0, 200, size.rows()));
     let theme = crate::terminal::theme::Theme::new(
         crate::terminal::theme::ThemeKind::Dark,
         crate::terminal::theme::ColourDepth::True,
@@ -25,18 +27,29 @@ fn spelled(text: &str) -> Vec<String> {
     let paint = &mut crate::terminal::paint::Painter {
         buffer: &mut buffer,
         theme: &theme,
-        glyphs: &crate::terminal::theme::UNICODE,
+        glyphs: &UNICODE,
         shapes: &crate::terminal::theme::ShapeAssignment::default(),
     };
-    let size = PixelSize::all(paint.glyphs).last().expect("a size");
     let (area, style) = (paint.buffer.area, paint.style(ColourRole::Text));
-    draw_large_text(paint, area, *size, text, style);
+    draw_large_text(paint, area, size, text, style);
     super::stage::rows(&buffer)
 }
 
-/// How often a text stands on the screen in small large letters: in rows below each other.
+/// How often a text stands on the screen in the smallest large letters, narrow or not.
 fn times(screen: &str, text: &str) -> usize {
-    let wanted = spelled(text);
+    PixelSize::with_narrow(&UNICODE).iter().rev().take(2).map(|size| times_in(*size, screen, text)).sum()
+}
+
+/// True if the text stands on the screen in large letters, over as many lines as it takes.
+fn is_large(screen: &str, text: &str, width: u16) -> bool {
+    PixelSize::with_narrow(&UNICODE).iter().any(|size| {
+        let lines = size.wrap(text.split_whitespace(), " ", width - 2);
+        lines.is_some_and(|lines| lines.iter().all(|line| times_in(*size, screen, line) > 0))
+    })
+}
+
+fn times_in(size: PixelSize, screen: &str, text: &str) -> usize {
+    let wanted = spelled(text, size);
     let rows: Vec<Vec<char>> = screen.lines().map(|row| row.chars().collect()).collect();
     let width = wanted.iter().map(|row| row.chars().count()).max().unwrap_or(0);
     let cut = |row: &[char], x: usize| -> String {
@@ -64,6 +77,80 @@ fn agreement_values_staleness_and_the_partition_stand_large_on_the_projector() {
     let row = |name: &str| text.lines().position(|row| row.contains(name)).expect("a row");
     let partition = row(" PARTITION ");
     assert!(row("1 ams").max(row("3 nyc")) < partition && partition < row("2 lon"), "{text}");
+}
+
+#[test]
+fn clients_and_their_answers_are_shown_and_the_last_answer_is_large() {
+    for (width, height) in [(80, 24), (120, 36), (200, 55)] {
+        let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
+        stage.keys("bw");
+        let text = stage.text(width, height);
+        assert!(is_large(&text, "user123: OK, 1 of 3", width) && text.contains("friend"), "{text}");
+        stage.keys("3r");
+        let text = stage.text(width, height);
+        assert!(is_large(&text, "friend: blue, stale", width), "{text}");
+        assert!(text.contains("user123: OK") && text.contains("friend: blue"), "{text}");
+    }
+}
+
+#[test]
+fn a_message_travels_from_its_sender_to_its_receiver_or_to_the_partition() {
+    for (width, height) in [(80, 24), (120, 36), (200, 55)] {
+        let rows_of = |keys: &str| {
+            let mut stage = Stage::after(2, keys);
+            let mut rows = Vec::new();
+            for _ in 0..4 {
+                let text = stage.text(width, height);
+                let row = |word: &str| text.lines().position(|row| row.contains(word));
+                rows.push(row("▲w1▾").unwrap_or_else(|| panic!("no message\n{text}")));
+                assert!(row(" PARTITION ").is_none_or(|wall| rows.iter().all(|row| *row < wall)), "{text}");
+                stage.wait(600);
+                stage.frame();
+            }
+            rows
+        };
+        let rows = rows_of("bw");
+        assert!(rows.is_sorted() && rows[0] < rows[3], "{rows:?}");
+        assert!(rows_of("bpw").is_sorted());
+    }
+}
+
+#[test]
+fn a_short_sentence_and_a_question_are_large_even_on_the_projector() {
+    let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
+    stage.keys("b");
+    for _ in 0..4 {
+        stage.keys("n");
+        stage.wait_for_script();
+        let said = stage.snapshot().script.said.clone().expect("a sentence");
+        let text = stage.text(80, 24);
+        let follows_answer = stage.snapshot().tally.reads > 0;
+        let large = if follows_answer { "friend: blue, stale" } else { said.text().expect("words") };
+        assert!(is_large(&text, large, 80) || is_large(&text, said.text().expect("words"), 80), "{text}");
+        assert!(["oslo", "lima", "tokyo"].iter().all(|name| text.contains(name)), "{text}");
+    }
+}
+
+#[test]
+fn every_sentence_and_question_of_every_lesson_is_large_on_a_large_screen() {
+    for name in lesson_names() {
+        let mut stage = Stage::new(Scenario::find(&name).expect("built in"));
+        stage.keys("b");
+        for _ in 0..stage.snapshot().script.prompt_counts.1 {
+            stage.keys("n");
+            stage.wait_for_script();
+            let said = stage.snapshot().script.said.clone();
+            let (text, words) = (stage.text(200, 55), said.as_ref().and_then(LessonPrompt::text));
+            let words = words.expect("a sentence");
+            assert!(stage.ui.view != View::Cluster || is_large(&text, words, 200), "{name}: {words}\n{text}");
+        }
+    }
+}
+
+#[test]
+fn the_name_of_a_participant_is_never_large_because_it_could_not_be_hidden() {
+    let name = format!("{}ada", crate::classroom::participants::NAME_PREFIX);
+    assert!(PixelSize::with_narrow(&UNICODE).iter().all(|size| size.width(&name).is_none()));
 }
 
 #[test]

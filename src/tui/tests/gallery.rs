@@ -93,7 +93,7 @@ const PLATES: [Plate; 19] = [
         preset: "favorite-color",
         keys: "2pw1w|b",
         size: PROJECTOR,
-        see: "The same in the big mode (`b`): whether they agree, what each replica holds, who is stale and where the \
+        see: "The same in the big mode (`b`): the last answer, whether they agree, what each replica holds, who is stale and where the \
               partition is, in letters for a projector.",
     },
     Plate {

@@ -174,7 +174,7 @@ pub(super) fn describe_last_answer(
 }
 
 /// The answer and its details: `: OK` and `, 2 of 3`.
-fn answer_text(snapshot: &Snapshot, operation: &RunOperation) -> (String, String) {
+pub(crate) fn answer_text(snapshot: &Snapshot, operation: &RunOperation) -> (String, String) {
     use OperationOutcome::{
         ClientLeft, CoordinatorCrashed, Disconnected, Found, TimedOut, Unavailable, Waited, Written,
     };

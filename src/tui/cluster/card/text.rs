@@ -20,7 +20,7 @@ use crate::{
 };
 
 use super::{
-    badges::{badges, fit_badges, fit_names},
+    badges::{badges, clients_line, fit_badges, fit_names},
     context::CardContext,
 };
 
@@ -156,7 +156,7 @@ pub(super) fn partition(paint: &Painter<'_>, ctx: CardContext<'_>) -> Span<'stat
     if is_apart { paint.mark(ColourRole::Partition) } else { Span::raw(" ") }
 }
 
-/// A replica in five lines, the most important first: name, value and write, state, traffic, badges.
+/// A replica in five lines, the most important first: name and write, state, clients and the last answer, traffic, badges.
 pub(crate) fn summary_lines(
     paint: &Painter<'_>,
     (ui, snapshot): (&Ui, &Snapshot),
@@ -167,7 +167,7 @@ pub(crate) fn summary_lines(
     let room = usize::from(width).saturating_sub(2);
     let role = if ctx.is_selected() { ColourRole::Selected } else { ColourRole::Title };
     let mark = Span::raw(format!("{} ", paint.glyphs.mark(role)));
-    let mut held = Vec::new();
+    let mut held = vec![Span::raw("  ")];
     for version in ctx.versions().iter().take(3) {
         let text = version.value.to_string();
         held.extend([Span::styled(paint.shape(&text), paint.theme.value(&text)), Span::raw(" ")]);
@@ -178,10 +178,11 @@ pub(crate) fn summary_lines(
         Line::from(spans)
     };
     let badges = fit_badges(&badges(ctx, CardSize::Medium), room);
+    let name = paint.span(paint.clip(&ctx.numbered_name(), room.saturating_sub(spans_width(&held))), role);
     [
-        Line::from(vec![mark, paint.span(paint.clip(&ctx.numbered_name(), room), role)]),
-        indented(held),
+        [mark, name].into_iter().chain(held).collect(),
         indented(fit_state(paint, ctx, room)),
+        indented(clients_line(paint, ctx, room)),
         indented(traffic(paint, ctx, room).spans),
         indented(vec![paint.span(badges, ColourRole::Advice)]),
     ]
