@@ -67,6 +67,22 @@ fn the_page_has_every_sentence_and_question_and_asks_nobody_else() {
     assert_eq!(elsewhere.map(|it| it.as_str()), None);
 }
 
+#[test]
+fn a_sentence_that_compares_two_runs_has_both_below_it() {
+    for seed in 0..20 {
+        let handout =
+            |how: &str| laggard(&format!("handout tests/cases/handout-compare.yaml --seed {seed}{how}"));
+        let page = handout(" --format html");
+        let figures =
+            elements(&page).into_iter().filter(|(name, with)| name == "figure" && with.contains("compared"));
+        assert_eq!(figures.count(), 2);
+        let sheets = handout("") + &handout(" --answers");
+        assert!(sheets.contains("with QUORUM for both") && sheets.contains("with ALL for both"), "{sheets}");
+        let stale = Regex::new(r"stale reads +1 of 1.* 0 of 1").expect("a pattern");
+        assert_eq!(stale.find_iter(&sheets).count(), 2, "{sheets}");
+    }
+}
+
 /// The addresses on the page are those of its pictures, and every part of a picture is there for a while.
 #[test]
 fn every_moment_that_the_page_speaks_of_is_in_it() {

@@ -2,13 +2,15 @@
 //! shows the commands and anomalies that follow.) Also makes the snapshot of one instant for a picture.
 
 use super::{
-    LessonPrompt, LoggedCommand, Snapshot, Timeline,
+    ClockState, CompareWith, Comparison, LessonPrompt, LoggedCommand, Snapshot, Timeline,
+    comparison::ComparisonRun,
     events::SnapshotCache,
     snapshot::{MAX_WRITE_OUTCOMES, write_outcomes},
 };
 use crate::{
     base::{KeyId, RunPosition, SimDuration, SimTime},
     check::ConsistencyChecker,
+    scenario::PresetChange,
 };
 
 #[derive(Debug)]
@@ -34,6 +36,14 @@ impl RunPlayback {
     pub fn snapshot_at_playhead(&mut self, focus: KeyId) -> Snapshot {
         self.cache.forget_past();
         snapshot(&self.timeline, focus, &mut self.cache)
+    }
+
+    /// The run at the playhead beside one with this change; `None` if the change makes no valid preset.
+    pub fn compare(&self, change: PresetChange, focus: KeyId) -> Option<Comparison> {
+        let scenario = self.timeline.simulation().scenario();
+        let mut other = ComparisonRun::new(&self.timeline, scenario, CompareWith::Change(change)).ok()?;
+        other.follow(&self.timeline, usize::MAX);
+        Some(other.snapshot(&self.timeline, focus, ClockState::Stopped))
     }
 
     /// Goes to the moment after the step that led there, before anything else of that instant.

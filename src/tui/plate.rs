@@ -17,13 +17,15 @@ use crate::{
 
 use super::{
     cluster, linear, panels,
-    ui::{ExportLayout, Ui},
+    ui::{ExportLayout, Ui, View},
+    views::definition,
 };
 
 /// For partitions, and for lost writes: they stay free, so that no card moves when there is one.
 const RESERVED_ROWS: u16 = 1;
 
 const WIDTH: u16 = 54;
+const COMPARISON_AREA: Rect = Rect::new(0, 0, 80, 22);
 /// A larger cluster has tiles.
 const MAX_CARDS: usize = 9;
 
@@ -56,7 +58,17 @@ pub fn render_cluster(snapshot: &Snapshot, endpoints: Option<(ClientId, NodeId)>
     buffer
 }
 
-/// The same in sentences, for a screen reader.
+/// Both runs of a snapshot's comparison, side by side, with their statistics.
+pub fn render_comparison(snapshot: &Snapshot, theme: Theme) -> Buffer {
+    let mut ui = static_ui(None, theme);
+    let shapes = ui.assign_shapes(snapshot);
+    let mut buffer = Buffer::empty(COMPARISON_AREA);
+    let paint = &mut Painter { buffer: &mut buffer, theme: &theme, glyphs: &UNICODE, shapes: &shapes };
+    (definition(View::Compare).draw)(paint, COMPARISON_AREA, &mut ui, snapshot);
+    buffer
+}
+
+/// The cluster in sentences, for a screen reader.
 pub fn describe_cluster(snapshot: &Snapshot) -> Vec<String> {
     let mut lines = Vec::new();
     let ui = static_ui(None, Theme::default());

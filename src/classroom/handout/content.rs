@@ -189,6 +189,22 @@ impl HandoutContent {
         }
     }
 
+    /// The run beside the one that the script compares it with during this line, if it does.
+    pub(super) fn comparison(&self, line: &NarrationLine) -> Option<Snapshot> {
+        let mut steps = self.scenario().script.iter().zip(&self.report.step_positions);
+        let step = steps.position(|(step, at)| {
+            matches!(&step.action, StepAction::Say(text) | StepAction::Predict { question: text, .. }
+                if *text == line.text && *at == line.at)
+        })?;
+        let (change, (key, _)) = (StepFocus::of(self.scenario(), step).comparison?, self.focus_by_step[step]);
+        let mut run = RunPlayback::of(&self.report.timeline);
+        run.advance_to(line.at);
+        let comparison = Some(Arc::new(run.compare(change, key)?));
+        let mut snapshot = run.snapshot_at_playhead(key);
+        snapshot.comparison = comparison;
+        Some(snapshot)
+    }
+
     /// The picture at a question shows the question, not its answer.
     fn hide_answer(&self, snapshot: &mut Snapshot, position: RunPosition) {
         let steps = self.scenario().script.iter().zip(&self.report.step_positions).enumerate();

@@ -9,7 +9,7 @@ use unicode_width::UnicodeWidthStr as _;
 use crate::{
     base::RunPosition,
     terminal::theme::{ColourDepth, Theme, ThemeKind},
-    tui::plate::render_cluster,
+    tui::plate::{render_cluster, render_comparison},
 };
 
 use super::content::{AnsweredQuestion, HandoutContent, HandoutItem, NarrationLine, RunMoment};
@@ -32,9 +32,10 @@ pub fn handout(content: &HandoutContent) -> String {
             let _ = writeln!(text, "{}  _{}_\n", escape_markdown(sentence), at.at);
         }
         // If nothing has happened since the last picture, it would be the same.
-        if last.replace(*at) != Some(*at) {
-            text += &pictures[at];
-        }
+        let is_new = last.replace(*at) != Some(*at);
+        text.extend(
+            comparison_picture(content, item.line()).or_else(|| is_new.then(|| pictures[at].clone())),
+        );
     }
     // The rule comes last: it answers the questions.
     if let Some(lesson) = content.lesson() {
@@ -61,7 +62,9 @@ pub fn answers(content: &HandoutContent) -> String {
         if let Some(event) = &question.event {
             let _ = writeln!(text, "The run, at {}: `{}`\n", event.at.at, event.text.replace('`', "'"));
         }
-        text.extend(question.reason.as_ref().map(|reason| &*pictures[&reason.at]));
+        text.extend(question.reason.as_ref().map(|reason| {
+            comparison_picture(content, reason).unwrap_or_else(|| pictures[&reason.at].clone())
+        }));
     }
     if content.questions().next().is_none() {
         text += "It asks nothing.\n\n";
@@ -113,6 +116,13 @@ fn pictures<'a>(
         pictures.extend(positions.next().map(|position| (*position, text)));
     });
     pictures
+}
+
+/// Two runs side by side, if the script compares them during this line.
+fn comparison_picture(content: &HandoutContent, line: &NarrationLine) -> Option<String> {
+    let picture =
+        render_comparison(&content.comparison(line)?, Theme::new(ThemeKind::Mono, ColourDepth::None));
+    Some(format!("```text\n{}```\n\n", picture_text(&picture)))
 }
 
 /// The cells as text, without trailing blanks and without empty rows above and below.

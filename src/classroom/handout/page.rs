@@ -6,15 +6,16 @@ use std::fmt::Write as _;
 
 use crate::{
     base::{RunPosition, SimDuration},
+    lab::Snapshot,
     terminal::{
         svg::{FrameSequence, ThemedFrame, escape_xml},
         theme::{ColourDepth, Theme, ThemeKind},
     },
-    tui::plate::{describe_cluster, render_cluster},
+    tui::plate::{describe_cluster, render_cluster, render_comparison},
 };
 
 use super::{
-    content::{AnsweredQuestion, HandoutContent, HandoutItem, RunMoment},
+    content::{AnsweredQuestion, HandoutContent, HandoutItem, NarrationLine, RunMoment},
     frames::{moment_names, select_moments},
 };
 
@@ -50,6 +51,8 @@ struct HandoutPage<'a> {
     frames: FrameSequence,
     /// The picture below each sentence, as HTML.
     stills: BTreeMap<RunPosition, String>,
+    /// The picture of two runs below a sentence that compares them, as HTML.
+    comparisons: Vec<(&'a NarrationLine, String)>,
 }
 
 impl<'a> HandoutPage<'a> {
@@ -71,7 +74,15 @@ impl<'a> HandoutPage<'a> {
                 stills.insert(*position, still);
             }
         });
-        Self { content, names: moment_names(&moments), moments, frames, stills }
+        let figure = |line| Some((line, comparison_figure(&content.comparison(line)?, &mut frames)));
+        let comparisons = content.narration().filter_map(figure).collect();
+        Self { content, names: moment_names(&moments), moments, frames, stills, comparisons }
+    }
+
+    /// The comparison of a line, or else `still`.
+    fn figure<'s>(&'s self, line: &NarrationLine, still: &'s str) -> &'s str {
+        let comparison = self.comparisons.iter().find(|(other, _)| std::ptr::eq(*other, line));
+        comparison.map_or(still, |(_, figure)| figure)
     }
 
     fn render(mut self) -> String {
@@ -135,6 +146,7 @@ impl<'a> HandoutPage<'a> {
                 anchor = format!("<a class=\"when\" id=\"t={name}\" href=\"#t={name}\">{}</a>", at.at);
                 still = &self.stills[&at];
             }
+            let still = self.figure(item.line(), still);
             let (class, body) = match item {
                 HandoutItem::Sentence(line) => ("", format!("<p>{}</p>{still}", escape_xml(&line.text))),
                 HandoutItem::Question(question) => {
@@ -168,7 +180,8 @@ impl<'a> HandoutPage<'a> {
             let _ = write!(text, "<p class=\"answer\">{}</p>", escape_xml(&answer));
         }
         if let Some(reason) = &question.reason {
-            let _ = write!(text, "<p>{}</p>{}", escape_xml(&reason.text), self.stills[&reason.at]);
+            let still = self.figure(reason, &self.stills[&reason.at]);
+            let _ = write!(text, "<p>{}</p>{still}", escape_xml(&reason.text));
         }
         text + "</details>"
     }
@@ -232,6 +245,16 @@ impl<'a> HandoutPage<'a> {
         }
         text
     }
+}
+
+/// It is visible with scripts too, because the moving picture shows one run only.
+fn comparison_figure(snapshot: &Snapshot, frames: &mut FrameSequence) -> String {
+    let draw = |kind| render_comparison(snapshot, Theme::new(kind, ColourDepth::True));
+    let frame = ThemedFrame { light: draw(ThemeKind::Light), dark: draw(ThemeKind::Dark) };
+    let other = snapshot.comparison.iter().flat_map(|comparison| describe_cluster(&comparison.other));
+    let words: Vec<String> =
+        describe_cluster(snapshot).into_iter().chain(["The other run:".into()]).chain(other).collect();
+    format!("<figure class=\"compared\">{}</figure>", frames.still(&frame, &words.join(" ")))
 }
 
 /// Replaces each `{{name}}` in the template. The parts may contain `{{`.

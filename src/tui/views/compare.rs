@@ -60,7 +60,9 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
     };
     let mut rows = RemainingArea(area);
     let statistics = statistics(snapshot).into_iter().zip(statistics(&comparison.other)).collect::<Vec<_>>();
-    let notes = notes(comparison);
+    let mut notes = notes(comparison);
+    // The last note is about keys.
+    notes.truncate(notes.len() - usize::from(ui.export.is_some()));
     let wanted = cells(statistics.len() + notes.len() + 1);
     let below = rows.take_bottom(wanted.min(area.height.saturating_sub(MIN_CLUSTER_HEIGHT + 2)));
     let titles = titles(ui, snapshot, comparison);
