@@ -115,7 +115,7 @@ pub(super) fn draw_large_text(
     }
 }
 
-/// Small letters look like capitals. `@` has no large letter: the names of participants must stay text, so that they can be hidden.
+/// Small letters look like capitals.
 fn letter_pixels(letter: char) -> Option<[&'static str; 5]> {
     Some(match letter.to_ascii_uppercase() {
         'A' => [".#.", "#.#", "###", "#.#", "#.#"],
@@ -154,8 +154,15 @@ fn letter_pixels(letter: char) -> Option<[&'static str; 5]> {
         '7' => ["###", "..#", ".#.", ".#.", ".#."],
         '8' => [".#.", "#.#", ".#.", "#.#", ".#."],
         '9' => [".#.", "#.#", ".##", "..#", "##."],
+        sign => return sign_pixels(sign),
+    })
+}
+
+/// `@` has no large form: the names of participants must stay text, so that they can be hidden.
+fn sign_pixels(sign: char) -> Option<[&'static str; 5]> {
+    Some(match sign {
         ' ' => ["..", "..", "..", "..", ".."],
-        '-' => ["...", "...", "###", "...", "..."],
+        '-' | '–' | '—' | '−' => ["...", "...", "###", "...", "..."],
         '+' => ["...", ".#.", "###", ".#.", "..."],
         '=' => ["...", "###", "...", "###", "..."],
         '_' => ["...", "...", "...", "...", "###"],
@@ -168,12 +175,15 @@ fn letter_pixels(letter: char) -> Option<[&'static str; 5]> {
         '(' => [".#", "#.", "#.", "#.", ".#"],
         ')' => ["#.", ".#", ".#", ".#", "#."],
         '%' => ["#.#", "..#", ".#.", "#..", "#.#"],
-        '*' => ["...", "#.#", ".#.", "#.#", "..."],
-        '\'' | '’' => ["#", "#", ".", ".", "."],
-        '"' => ["#.#", "#.#", "...", "...", "..."],
+        '*' | '×' => ["...", "#.#", ".#.", "#.#", "..."],
+        '\'' | '‘' | '’' => ["#", "#", ".", ".", "."],
+        '"' | '“' | '”' => ["#.#", "#.#", "...", "...", "..."],
         ';' => ["..", ".#", "..", ".#", "#."],
         '<' => ["..#", ".#.", "#..", ".#.", "..#"],
         '>' => ["#..", ".#.", "..#", ".#.", "#.."],
+        '≤' => [".##", "#..", ".##", "...", "###"],
+        '≥' => ["##.", "..#", "##.", "...", "###"],
+        '→' => ["..#..", "...#.", "#####", "...#.", "..#.."],
         '`' => ["#.", ".#", "..", "..", ".."],
         _ => return None,
     })
@@ -186,7 +196,7 @@ mod tests {
     use super::*;
     use crate::terminal::theme::UNICODE;
 
-    const KNOWN: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 -+=_.:,!?/()%*'\";<>`";
+    const KNOWN: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 -+=_.:,!?/()%*'\";<>≤≥→`";
 
     #[test]
     fn every_letter_is_told_from_every_other_and_has_straight_edges() {

@@ -171,7 +171,7 @@ fn events_that_are_milliseconds_apart_show_different_times() {
 fn two_values_on_the_screen_never_share_a_shape_and_a_held_value_keeps_its_own() {
     for seed in SEEDS {
         let mut stage = Stage::after(3, " ");
-        let mut held: [Option<(String, char)>; 3] = Default::default();
+        let mut held: [Option<(String, char)>; 3] = [None, None, None];
         // Far more values than shapes; the first replica keeps its first one.
         for number in 0..30 {
             let (replica, value) = (number.min(1 + number % 2), format!("v{seed}x{number:02}"));
