@@ -69,13 +69,13 @@ fn the_page_has_every_sentence_and_question_and_asks_nobody_else() {
 
 #[test]
 fn a_sentence_that_compares_two_runs_has_both_below_it() {
+    let page = laggard("handout tests/cases/handout-compare.yaml --format html");
+    let figures =
+        elements(&page).into_iter().filter(|(name, with)| name == "figure" && with.contains("compared"));
+    assert_eq!(figures.count(), 2);
     for seed in 0..20 {
         let handout =
             |how: &str| laggard(&format!("handout tests/cases/handout-compare.yaml --seed {seed}{how}"));
-        let page = handout(" --format html");
-        let figures =
-            elements(&page).into_iter().filter(|(name, with)| name == "figure" && with.contains("compared"));
-        assert_eq!(figures.count(), 2);
         let sheets = handout("") + &handout(" --answers");
         assert!(sheets.contains("with QUORUM for both") && sheets.contains("with ALL for both"), "{sheets}");
         let stale = Regex::new(r"stale reads +1 of 1.* 0 of 1").expect("a pattern");

@@ -480,9 +480,6 @@ fn tips() -> Vec<Tip> {
         Tip::WriteOnThisSide(ams.clone()),
         Tip::WriteBehindPartition(ams.clone()),
         Tip::WriteAcross,
-        Tip::WriteAs("bob".into()),
-        Tip::ChangeClient("ann".into()),
-        Tip::IsolateForTwoClients("ann".into()),
         Tip::Repair(nyc.clone()),
         Tip::DeliverHeldMessage,
         Tip::StopLoss,
@@ -670,6 +667,8 @@ fn every_sentence() {
     part("Settings", texts);
     let tip = |tip| Advice { select: None, tip }.to_string();
     let mut advice: Vec<String> = tips().into_iter().map(tip).collect();
+    advice
+        .extend([Tip::WriteAs, Tip::ChangeClient, Tip::IsolateForTwoClients].map(|of| tip(of("ann".into()))));
     for index in [1, 11] {
         advice.push(Advice { select: Some((index, "lon".into())), tip: Tip::WriteAcross }.to_string());
     }

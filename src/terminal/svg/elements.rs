@@ -322,18 +322,6 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
         "▆" => Bars(&[(45, 135)]),
         "▇" => Bars(&[(22, 158)]),
         "▒" => Bars(&[(0, 30), (60, 30), (120, 30)]),
-        "▘" => Filled("m0 0h4.5v9h-4.5z"),
-        "▝" => Filled("m4.5 0h4.5v9h-4.5z"),
-        "▖" => Filled("m0 9h4.5v9h-4.5z"),
-        "▗" => Filled("m4.5 9h4.5v9h-4.5z"),
-        "▌" => Filled("m0 0h4.5v18h-4.5z"),
-        "▐" => Filled("m4.5 0h4.5v18h-4.5z"),
-        "▚" => Filled("m0 0h4.5v18h4.5v-9h-9z"),
-        "▞" => Filled("m0 18h4.5v-18h4.5v9h-9z"),
-        "▛" => Filled("m0 0h9v9h-4.5v9h-4.5z"),
-        "▜" => Filled("m0 0h9v18h-4.5v-9h-4.5z"),
-        "▙" => Filled("m0 0h4.5v9h4.5v9h-9z"),
-        "▟" => Filled("m4.5 0h4.5v18h-9v-9h4.5z"),
         "▲" => Filled("m.7 14l3.8-9 3.8 9z"),
         "▼" => Filled("m.7 5l3.8 9 3.8-9z"),
         "■" => Filled("m1 6h7v7h-7z"),
@@ -367,8 +355,27 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
         "╌" => Stroked("m1 9h2.5m2 0h2.5"),
         "╱" => Stroked("m0 18l9-18"),
         "╲" => Stroked("m0 0l9 18"),
-        _ => return braille(symbol),
+        _ => return quadrants(symbol).or_else(|| braille(symbol)),
     })
+}
+
+/// The blocks of narrow large letters.
+fn quadrants(symbol: &str) -> Option<GlyphOutline> {
+    Some(GlyphOutline::Filled(match symbol {
+        "▘" => "m0 0h4.5v9h-4.5z",
+        "▝" => "m4.5 0h4.5v9h-4.5z",
+        "▖" => "m0 9h4.5v9h-4.5z",
+        "▗" => "m4.5 9h4.5v9h-4.5z",
+        "▌" => "m0 0h4.5v18h-4.5z",
+        "▐" => "m4.5 0h4.5v18h-4.5z",
+        "▚" => "m0 0h4.5v18h4.5v-9h-9z",
+        "▞" => "m0 18h4.5v-18h4.5v9h-9z",
+        "▛" => "m0 0h9v9h-4.5v9h-4.5z",
+        "▜" => "m0 0h9v18h-4.5v-9h-4.5z",
+        "▙" => "m0 0h4.5v9h4.5v9h-9z",
+        "▟" => "m4.5 0h4.5v18h-9v-9h4.5z",
+        _ => return None,
+    }))
 }
 
 fn braille(symbol: &str) -> Option<GlyphOutline> {
