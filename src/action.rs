@@ -31,7 +31,10 @@ pub use command::{
     CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault, WorkloadSwitch,
     WritePrecondition,
 };
-pub use condition::{Condition, CountRange, ReadCondition, ReplicaCondition, SessionGuarantee};
+pub use condition::{
+    Condition, CountRange, ExpectedOutcome, HistoryModel, OperationCondition, ReadCondition,
+    ReplicaCondition, SessionGuarantee,
+};
 pub use level::{ConsistencyLevel, CountedReplicas, LevelError, OperationKind, RequiredResponses, quorum};
 pub use node_fault::{NodeFault, NodeFaultInfo, NodeStatus};
 pub use promotion::PromotionMethod;

@@ -26,6 +26,7 @@ mod verdict;
 mod write_outcomes;
 
 pub use anomalies::{Anomalies, Anomaly, AnomalyKind, Kindred};
+pub use conditions::ConditionJudge;
 pub use key_ledger::{Atomicity, Discarded, Loss, Purge, Record, Staleness};
 pub use ledger::{Answered, Ledger, ReadRecord, Tally, Worst};
 pub use meters::{Bucket, Meters, Reads};

@@ -116,7 +116,7 @@ fn misplaced_argument_error(first: &str) -> String {
     if first.starts_with('-') {
         let why = "error: options before a command are for the screen, which takes a preset and no command";
         format!(
-            "{why}\na command's own come behind it: `laggard lesson 4 --big`, `laggard run quorum --seed 7`"
+            "{why}\na command's own come behind it: `laggard lesson quorum --big`, `laggard run quorum --seed 7`"
         )
     } else if is_name(first) {
         format!("error: no command is called {}\n{}", quoted(first), hint(first))

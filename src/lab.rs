@@ -46,7 +46,7 @@ pub use comparison::CompareWith;
 pub use events::{MAX_EVENTS, TimelineMarkers};
 pub use explanation::Explanation;
 pub use freshness::ReplicaFreshness;
-pub use goal_attempt::GoalAttempt;
+pub use goal_attempt::{GoalAttempt, GoalProgress, check_goal};
 pub use headless::{ExpectationResult, RunReport, replay, run};
 pub use laboratory::{
     ExternalCall, Laboratory, LaboratoryOptions, PausedClockPolicy, RequestResult, StaleReadAction,

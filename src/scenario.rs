@@ -33,7 +33,7 @@ mod unmodelled_settings;
 mod what_if;
 
 pub use crate::action::ClientSpec;
-pub use builtin::{builtin_keywords, builtin_presets, builtin_text, lesson_names};
+pub use builtin::{LESSON_PREFIX, builtin_keywords, builtin_presets, builtin_text, lesson_names};
 pub use model::{
     Expectation, Goal, PredictionChoice, ReplicaSpec, Scenario, ScriptStep, StepAction, StepTiming,
     WorkloadSpec,

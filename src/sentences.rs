@@ -34,8 +34,8 @@ mod text;
 mod writes;
 
 pub use advice::{
-    Advice, AfterRecovery, PAUSED_HINTS, SCRIPT_HINT, Tip, actions_left_text, goal_reached_text,
-    lost_write_text,
+    Advice, AfterRecovery, PAUSED_HINTS, SCRIPT_HINT, Tip, actions_left_text, actions_used_text,
+    goal_reached_text, lost_write_text,
 };
 pub use conditions::{condition_text, step_text};
 pub use config::{config_text, ratio, setting_text};

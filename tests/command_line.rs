@@ -202,10 +202,11 @@ fn check_ends_with_the_worst_of_its_presets() {
     }
 }
 
-/// A shell lists the tenth lesson before the second, and the README says `check presets/*.yaml`.
+/// A shell lists the lessons by the alphabet, and the README says `check presets/*.yaml`.
 #[test]
 fn a_course_is_in_order_however_a_shell_lists_it() {
-    let mut lessons: Vec<String> = (1..=10).map(|number| format!("presets/lesson-{number}.yaml")).collect();
+    let mut lessons: Vec<String> =
+        laggard::scenario::lesson_names().map(|name| format!("presets/{name}.yaml")).collect();
     let check = |lessons: &[String]| {
         laggard(std::iter::once("check").chain(lessons.iter().map(String::as_str))).status.code()
     };

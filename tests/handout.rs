@@ -3,7 +3,7 @@
 
 use std::process::Command;
 
-use laggard::scenario::{Scenario, StepAction};
+use laggard::scenario::{Scenario, StepAction, lesson_names};
 use regex_lite::Regex;
 
 fn laggard(arguments: &str) -> String {
@@ -15,12 +15,58 @@ fn laggard(arguments: &str) -> String {
 
 #[test]
 fn a_lesson_on_paper() {
-    insta::assert_snapshot!(laggard("handout 4"));
+    insta::assert_snapshot!(laggard("handout quorum"));
 }
 
 #[test]
 fn its_answers_apart() {
-    insta::assert_snapshot!(laggard("handout lesson-4 --answers"));
+    insta::assert_snapshot!(laggard("handout lesson-quorum --answers"));
+}
+
+/// A sentence after a question explains its answer, unless it leads into the next question.
+#[test]
+fn no_sheet_for_the_class_tells_an_answer() {
+    let covered = Regex::new("(?s)<details.*?</details>").expect("a pattern");
+    let plain = |text: &str| {
+        text.replace("&#39;", "'")
+            .replace("&apos;", "'")
+            .replace("&quot;", "\"")
+            .replace("&gt;", ">")
+            .replace('\\', "")
+    };
+    for name in lesson_names() {
+        let scenario = Scenario::find(&name).expect("built in");
+        let mut telling = vec![scenario.lesson.as_ref().expect("a lesson").rule.clone()];
+        let prompts: Vec<_> = scenario
+            .script
+            .iter()
+            .filter_map(|step| match &step.action {
+                StepAction::Say(text) => Some(Some(text.to_string())),
+                StepAction::Predict { .. } => Some(None),
+                _ => None,
+            })
+            .collect();
+        for explanation in prompts.split(Option::is_none).skip(1) {
+            let lead_in = usize::from(explanation.len() > 1);
+            telling.extend(explanation[..explanation.len() - lead_in].iter().flatten().cloned());
+        }
+        telling.extend(prompts.last().cloned().flatten());
+        let (sheet, answers) = (
+            plain(&laggard(&format!("handout {name}"))),
+            plain(&laggard(&format!("handout {name} --answers"))),
+        );
+        let page = plain(&laggard(&format!("handout {name} --format html")));
+        let open_page = covered.replace_all(&page, "");
+        for text in &telling {
+            assert!(!sheet.contains(text) && !open_page.contains(text), "{name} tells: {text}");
+            assert!(answers.contains(text) && page.contains(text), "{name} lacks: {text}");
+        }
+        let pictures: String =
+            sheet.split("```text").skip(1).filter_map(|rest| rest.split("```").next()).collect();
+        for verdict in ["stale", "STALE", "fresh", "LOST", ": OK", "refused", "no answer"] {
+            assert!(!pictures.contains(verdict), "{name} shows {verdict}\n{pictures}");
+        }
+    }
 }
 
 /// Each element with its attributes, once every one is seen to end where it should.
@@ -47,12 +93,12 @@ fn elements(page: &str) -> Vec<(String, String)> {
 
 #[test]
 fn the_page_has_every_sentence_and_question_and_asks_nobody_else() {
-    let page = laggard("export lesson-4 --format html");
+    let page = laggard("export lesson-quorum --format html");
     assert!(page.len() < 300_000, "{} bytes", page.len());
     let elements = elements(&page);
     let count =
         |name: &str, with: &str| elements.iter().filter(|it| it.0 == name && it.1.contains(with)).count();
-    let script = Scenario::find("lesson-4").expect("built in").script;
+    let script = Scenario::find("lesson-quorum").expect("built in").script;
     let count_steps = |is: fn(&StepAction) -> bool| script.iter().filter(|step| is(&step.action)).count();
     let sentences = count_steps(|deed| matches!(deed, StepAction::Say(_)));
     let questions = count_steps(|deed| matches!(deed, StepAction::Predict { .. }));
@@ -60,7 +106,7 @@ fn the_page_has_every_sentence_and_question_and_asks_nobody_else() {
     assert_eq!(count("li", "data-at"), sentences);
     assert_eq!((count("fieldset", ""), count("details", "data-at")), (questions, questions));
     assert_eq!(count("label", "right"), questions);
-    assert_eq!(count("input", "type=\"radio\""), 7);
+    assert_eq!(count("input", "type=\"radio\""), 6);
     assert!(count("figure", "still") >= sentences, "each sentence has its picture");
     assert_eq!((count("script", ""), count("img", ""), count("iframe", "")), (0, 0, 0));
     let elsewhere = Regex::new(r"https?:|url\(|@import|fetch").expect("a pattern").find(&page);
@@ -113,9 +159,9 @@ fn what_is_no_lesson_is_refused() {
         assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0), "{output:?}");
         String::from_utf8(output.stderr).expect("UTF-8")
     };
-    assert!(refused(&["handout", "99"]).starts_with("error: there is no lesson 99\nthey are 1 to "));
-    assert!(refused(&["handout", "lesson-44"]).contains("did you mean `lesson-4`?"));
-    assert!(refused(&["lesson", "1", "lesson-44"]).contains("did you mean `lesson-4`?"));
+    assert!(refused(&["handout", "99"]).contains("the lessons are 1 to "));
+    assert!(refused(&["handout", "lesson-qorum"]).contains("did you mean `quorum`?"));
+    assert!(refused(&["lesson", "1", "qorum"]).contains("did you mean `quorum`?"));
     assert!(refused(&["lesson", "monday.txt"]).contains("there is no file `monday.txt`"));
     let empty = std::env::temp_dir().join(format!("laggard-{}-empty.txt", std::process::id()));
     std::fs::write(&empty, "# nothing yet\n").expect("a file");

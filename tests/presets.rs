@@ -5,7 +5,7 @@ use std::sync::Arc;
 use laggard::{
     base::Seed,
     check::Verdict,
-    lab::{RunReport, run},
+    lab::{RunReport, check_goal, run},
     scenario::{Scenario, builtin_presets},
     sim::Fact,
 };
@@ -76,4 +76,78 @@ fn every_preset_keeps_its_expectations_under_other_seeds() {
 fn a_lossy_network_tells_another_story_under_every_seed() {
     let scenario = preset("lossy-network");
     assert!(go(&scenario, Seed(1)).1 != go(&scenario, Seed(2)).1);
+}
+
+#[test]
+fn every_goal_needs_an_action_and_can_be_reached_under_every_seed() {
+    for (name, _) in builtin_presets() {
+        let scenario = preset(name);
+        let Some(goal) = &scenario.goal else { continue };
+        for seed in (1_000..1_020).map(Seed).chain([scenario.seed]) {
+            assert_eq!(check_goal(&scenario, goal, seed), Verdict::Holds, "{name}, {seed:?}");
+        }
+    }
+}
+
+const CLUSTER: &str = "title: T\ndata: {x: old}\nclients: [{name: ann, at: a}, {name: ben, at: b}]\nnetwork: {latency: 100ms}\n";
+
+fn scenario_of(rest: &str) -> Arc<Scenario> {
+    let scenario = Scenario::from_text("test", format!("{CLUSTER}{rest}").as_bytes());
+    Arc::new(scenario.unwrap_or_else(|problems| panic!("{problems}")))
+}
+
+#[test]
+fn a_goal_that_is_impossible_or_already_reached_is_refused() {
+    let solution = "[write: {key: x, value: new}, read: {by: ben, key: x}]";
+    for (reached, actions, is_sound) in [
+        ("{stale_reads: 1}", 2, true),
+        ("{replica: b, key: x, holds: new}", 2, true),
+        ("{stale_reads: 1}", 1, false),
+        ("{stale_reads: 2}", 2, false),
+        ("{all: [converged, diverged]}", 2, false),
+        ("{stale_reads: 0}", 2, false),
+        ("{elapsed: 5s}", 2, false),
+    ] {
+        let goal = format!("{{say: G, actions: {actions}, reached: {reached}, solution: {solution}}}");
+        let scenario = scenario_of(&format!("lesson: {{minutes: 1, predict: P, rule: R, goal: {goal}}}\n"));
+        let verdict = check_goal(&scenario, scenario.goal.as_ref().expect("a goal"), Seed(1));
+        assert_eq!(verdict.holds(), is_sound, "{goal}: {verdict:?}");
+    }
+}
+
+#[test]
+fn conditions_tell_operations_clients_and_models_apart() {
+    let script = "script:\n- write: {key: x, value: new, level: all}\n- read: {key: x}\n- write: {key: x, value: newer}\n\
+                  - pause: 1ms\n- read: {by: ben, key: x}\n- crash: c\n- write: {by: ben, key: x, value: never, level: all}\n";
+    for (condition, holds) in [
+        ("{write: last, by: ann, outcome: ok}", true),
+        ("{write: last, by: ben, outcome: ok}", false),
+        ("{write: last, outcome: error}", true),
+        ("{read: last, by: ann, outcome: stale}", false),
+        ("{read: last, by: ben, outcome: stale}", true),
+        ("{read: last, by: ben, outcome: ok}", true),
+        ("{write: last, by: ann, took: 1ms}", false),
+        ("{read: last, took: {at_most: 1ms}}", true),
+        ("{history: linearizable}", false),
+        ("{history: sequential}", true),
+        ("{history: causal}", true),
+    ] {
+        let (report, _) = go(&scenario_of(&format!("{script}expect: [{condition}]\n")), Seed(1));
+        assert_eq!(report.exit_code(), u8::from(!holds), "{condition}: {:?}", report.findings);
+    }
+}
+
+#[test]
+fn a_judge_step_answers_with_the_first_choice_that_holds() {
+    for (conditions, answer, exit_code) in [
+        ("{a: diverged, b: converged}", "two", 0),
+        ("{a: settled, b: converged}", "one", 1),
+        ("{b: diverged}", "none of these", 1),
+    ] {
+        let script = format!(
+            "script:\n- {{predict: Q, choices: {{a: one, b: two}}}}\n- {{judge: {conditions}, answer: b}}\n"
+        );
+        let (report, _) = go(&scenario_of(&script), Seed(1));
+        assert_eq!((&*report.judged[0].1, report.exit_code()), (answer, exit_code), "{conditions}");
+    }
 }

@@ -123,7 +123,10 @@ impl PresetPlayer<'_> {
                 self.submit(index, ask, Duration::MAX)?;
             }
             StepAction::Do(command) | StepAction::Read { command, .. } => self.execute(command)?,
-            StepAction::Say(_) | StepAction::Predict { .. } | StepAction::Compare(_) => {}
+            StepAction::Say(_)
+            | StepAction::Predict { .. }
+            | StepAction::Judge { .. }
+            | StepAction::Compare(_) => {}
             StepAction::Until(condition, limit) => return self.wait(condition, to_duration(*limit)),
             StepAction::Pause(span) => self.sleep_until(self.started_at.elapsed() + to_duration(*span)),
         }

@@ -9,6 +9,8 @@ use crate::{
     data::Value,
 };
 
+use super::level::OperationKind;
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Condition {
     /// No pending event can change any replica's data (SEMANTICS §1).
@@ -23,6 +25,10 @@ pub enum Condition {
     Primary(NodeId),
     /// What the last finished read returned, or how stale it was.
     LastRead(ReadCondition),
+    /// How the last finished read or write ended, of one client or of any.
+    LastOperation { kind: OperationKind, client: Option<ClientId>, expected: OperationCondition },
+    /// The history of all clients so far satisfies this consistency model.
+    History(HistoryModel),
     /// Messages on their way.
     InFlight(CountRange),
     /// Reads that missed an acknowledged write.
@@ -71,6 +77,41 @@ pub enum ReadCondition {
     Stale(CountRange),
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OperationCondition {
+    Outcome(ExpectedOutcome),
+    /// The client waited at least this long for the answer.
+    TookAtLeast(SimDuration),
+}
+
+/// How an operation ended for its client.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum ExpectedOutcome {
+    /// A write was confirmed, or a read was answered.
+    Ok,
+    /// It was refused or timed out.
+    Error,
+    /// A read was answered, and it missed an acknowledged write.
+    Stale,
+}
+
+/// A consistency model: the orders of operations that must explain all reads.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum HistoryModel {
+    /// One order for all clients, in which each operation lies between its request and its answer.
+    Linearizable,
+    /// One order for all clients that keeps the order of each client.
+    Sequential,
+    /// An order for each client, in which each write follows everything that its writer had seen.
+    Causal,
+    /// An order for each client that keeps the order of each writer.
+    Pram,
+}
+
 /// A number, exact or bounded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CountRange {
@@ -92,6 +133,28 @@ pub enum SessionGuarantee {
     MonotonicWrites,
     /// A write takes effect after the writes that its client had read before.
     WritesFollowReads,
+}
+
+impl ExpectedOutcome {
+    /// To be read after "is".
+    pub fn description(self) -> &'static str {
+        match self {
+            Self::Ok => "OK",
+            Self::Error => "an error",
+            Self::Stale => "stale",
+        }
+    }
+}
+
+impl HistoryModel {
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Linearizable => "linearizable",
+            Self::Sequential => "sequential",
+            Self::Causal => "causal",
+            Self::Pram => "PRAM",
+        }
+    }
 }
 
 impl CountRange {

@@ -1,61 +1,82 @@
-//! Judges conditions over a simulation and its ledger.
+//! Judges conditions over a simulation, its ledger and the history of its clients.
 
 use std::sync::Arc;
 
 use crate::{
-    action::{Condition, CountRange, ReadCondition, ReplicaCondition},
-    base::{Probability, RunPosition, SimDuration},
+    action::{
+        Condition, CountRange, ExpectedOutcome, HistoryModel, OperationCondition, OperationKind,
+        ReadCondition, ReplicaCondition,
+    },
+    base::{ClientId, Probability, RunPosition, SimDuration},
     data::{KeyState, Value, Version},
     sim::Simulation,
 };
 
-use super::{Evidence, Ledger, Verdict, summary::convergence_blocker};
+use super::{
+    ConsistencyChecker, ConsistencyModel, Evidence, Ledger, Verdict, VerdictSubject, run_history::RunHistory,
+    summary::convergence_blocker,
+};
 
-impl Ledger {
+/// Judges conditions at one instant of a run.
+#[derive(Debug, Clone, Copy)]
+pub struct ConditionJudge<'a> {
+    pub simulation: &'a Simulation,
+    pub ledger: &'a Ledger,
+    pub history: &'a RunHistory,
+}
+
+impl ConditionJudge<'_> {
     /// True if `condition` holds. Quicker than [`Self::judge`] for conditions that scripts wait for.
-    pub fn meets(&self, condition: &Condition, simulation: &Simulation) -> bool {
+    pub fn meets(&self, condition: &Condition) -> bool {
         match condition {
-            Condition::Settled => simulation.settled(),
-            Condition::Converged { within: None } => simulation.converged(),
-            Condition::Diverged => !simulation.converged(),
-            _ => self.judge(condition, simulation).holds(),
+            Condition::Settled => self.simulation.settled(),
+            Condition::Converged { within: None } => self.simulation.converged(),
+            Condition::Diverged => !self.simulation.converged(),
+            _ => self.judge(condition).holds(),
         }
     }
 
     /// Judges `condition` at the present instant.
-    pub fn judge(&self, condition: &Condition, simulation: &Simulation) -> Verdict {
-        let at = simulation.position();
+    pub fn judge(&self, condition: &Condition) -> Verdict {
+        let at = self.simulation.position();
         let claim = |holds: bool, text: String| Verdict::from_evidence((!holds).then_some(text), at);
         let count = |what: &str, wanted: &CountRange, got: u64| {
             claim(wanted.contains(got), format!("{what}: {got}, expected {wanted}"))
         };
         match condition {
             Condition::Settled => {
-                claim(simulation.settled(), "something is still on its way that changes data".into())
+                claim(self.simulation.settled(), "something is still on its way that changes data".into())
             }
-            Condition::Converged { within } => self.judge_converged(*within, simulation),
-            Condition::Diverged => claim(!simulation.converged(), "all replicas hold the same".into()),
+            Condition::Converged { within } => self.judge_converged(*within),
+            Condition::Diverged => claim(!self.simulation.converged(), "all replicas hold the same".into()),
             Condition::Replica { node, key, expected } => {
-                let (held, names) = (simulation.held(*node, *key), simulation.names());
+                let (held, names) = (self.simulation.held(*node, *key), self.simulation.names());
                 let (node, key, found) =
                     (names.node(*node), names.key(*key), format_versions(held.all_versions()));
                 let text = format!("{node} holds {key} = {found}, expected {}", format_expected(expected));
                 claim(satisfies(held, expected), text)
             }
             Condition::Primary(node) => {
-                let text = format!("{} does not take itself for the primary", simulation.names().node(*node));
-                claim(simulation.primaries().any(|primary| primary == *node), text)
+                let text =
+                    format!("{} does not take itself for the primary", self.simulation.names().node(*node));
+                claim(self.simulation.primaries().any(|primary| primary == *node), text)
             }
-            Condition::LastRead(read) => self.judge_read(read, simulation),
+            Condition::LastRead(read) => self.judge_read(read),
+            Condition::LastOperation { kind, client, expected } => {
+                self.judge_operation(*kind, *client, *expected)
+            }
+            Condition::History(model) => self.judge_history(*model),
             Condition::InFlight(wanted) => {
-                count("messages in flight", wanted, simulation.messages().count() as u64)
+                count("messages in flight", wanted, self.simulation.messages().count() as u64)
             }
-            Condition::StaleReads(wanted) => count("stale reads", wanted, self.tally.stale_reads),
-            Condition::LostWrites(wanted) => count("lost writes", wanted, self.lost_writes(simulation)),
-            Condition::Refused(wanted) => count("refused operations", wanted, self.tally.refused),
-            Condition::TimedOut(wanted) => count("operations timed out", wanted, self.tally.timed_out),
-            Condition::Upholds { guarantee, client } => self.guarantee(*guarantee, *client),
-            Condition::Violated { guarantee, client } => match self.guarantee(*guarantee, *client) {
+            Condition::StaleReads(wanted) => count("stale reads", wanted, self.ledger.tally.stale_reads),
+            Condition::LostWrites(wanted) => {
+                count("lost writes", wanted, self.ledger.lost_writes(self.simulation))
+            }
+            Condition::Refused(wanted) => count("refused operations", wanted, self.ledger.tally.refused),
+            Condition::TimedOut(wanted) => count("operations timed out", wanted, self.ledger.tally.timed_out),
+            Condition::Upholds { guarantee, client } => self.ledger.guarantee(*guarantee, *client),
+            Condition::Violated { guarantee, client } => match self.ledger.guarantee(*guarantee, *client) {
                 Verdict::Violated(_) => Verdict::Holds,
                 Verdict::Holds => claim(false, format!("{} was upheld", guarantee.name())),
                 unknown @ Verdict::Unknown(_) => unknown,
@@ -71,9 +92,9 @@ impl Ledger {
             Condition::Elapsed(span) => {
                 claim(at.at.0 >= span.0, format!("{} have passed, expected {span}", SimDuration(at.at.0)))
             }
-            Condition::All(parts) => self.judge_all(parts, simulation),
-            Condition::Any(parts) => self.judge_any(parts, simulation),
-            Condition::Not(inner) => match self.judge(inner, simulation) {
+            Condition::All(parts) => self.judge_all(parts),
+            Condition::Any(parts) => self.judge_any(parts),
+            Condition::Not(inner) => match self.judge(inner) {
                 Verdict::Holds => claim(false, "the opposite of what was expected holds".into()),
                 Verdict::Violated(_) => Verdict::Holds,
                 unknown @ Verdict::Unknown(_) => unknown,
@@ -82,7 +103,7 @@ impl Ledger {
     }
 
     fn judge_availability(&self, share: Probability, at: RunPosition) -> Verdict {
-        let (ok, all) = self.availability();
+        let (ok, all) = self.ledger.availability();
         if all == 0 {
             return Verdict::Unknown("no operation has finished".into());
         }
@@ -93,32 +114,32 @@ impl Ledger {
 
     /// The time within which at least this share of the recent writes reached every replica.
     fn time_to_consistency(&self, quantile: Probability) -> Option<SimDuration> {
-        let mut times: Vec<SimDuration> = self.times_to_consistency().collect();
+        let mut times: Vec<SimDuration> = self.ledger.times_to_consistency().collect();
         times.sort_unstable();
         let last = times.len().checked_sub(1)?;
         let rank = (times.len() as u64 * u64::from(quantile.per_million())).div_ceil(1_000_000);
         Some(times[usize::try_from(rank.saturating_sub(1)).unwrap_or(last).min(last)])
     }
 
-    fn judge_converged(&self, within: Option<SimDuration>, simulation: &Simulation) -> Verdict {
-        let at = simulation.position();
-        if !simulation.converged() {
+    fn judge_converged(&self, within: Option<SimDuration>) -> Verdict {
+        let at = self.simulation.position();
+        if !self.simulation.converged() {
             let text = "the replicas do not all hold the same";
-            return match convergence_blocker(simulation) {
+            return match convergence_blocker(self.simulation) {
                 Some(end) => Verdict::Unknown(format!("{text}: open until {end}")),
                 None => Verdict::from_evidence(Some(text.into()), at),
             };
         }
-        let (Some(within), Some(since)) = (within, self.converged_since) else {
+        let (Some(within), Some(since)) = (within, self.ledger.converged_since) else {
             return Verdict::Holds;
         };
-        let took = since.since(self.disturbed);
+        let took = since.since(self.ledger.disturbed);
         let late = || format!("converged after {took}, expected within {within}");
         Verdict::from_evidence((took > within).then(late), at)
     }
 
-    fn judge_read(&self, condition: &ReadCondition, simulation: &Simulation) -> Verdict {
-        let Some(read) = &self.last_read else {
+    fn judge_read(&self, condition: &ReadCondition) -> Verdict {
+        let Some(read) = &self.ledger.last_read else {
             return Verdict::Unknown("nothing has been read".into());
         };
         match condition {
@@ -134,37 +155,75 @@ impl Ledger {
             }
             ReadCondition::Stale(wanted) => {
                 let behind = read.staleness.as_ref().map_or(0, |staleness| staleness.versions);
-                let at = simulation.position();
+                let at = self.simulation.position();
                 let other = || format!("the last read was {behind} versions behind, expected {wanted}");
                 Verdict::from_evidence((!wanted.contains(behind)).then(other), at)
             }
         }
     }
 
+    fn judge_operation(
+        &self,
+        kind: OperationKind,
+        client: Option<ClientId>,
+        expected: OperationCondition,
+    ) -> Verdict {
+        let operations = self.history.operations.iter();
+        let matching =
+            operations.filter(|it| it.act.kind() == kind && client.is_none_or(|by| by == it.client));
+        let finished = matching.filter_map(|it| Some((it, it.returned?, it.answer.as_ref()?)));
+        let Some((operation, returned, answer)) = finished.max_by_key(|(_, returned, _)| *returned) else {
+            return Verdict::Unknown("no such operation has finished".into());
+        };
+        let took = returned.at.at.since(operation.invoked.at.at);
+        let outcome = match (answer.is_ok(), &operation.staleness) {
+            (false, _) => ExpectedOutcome::Error,
+            (true, Some(_)) => ExpectedOutcome::Stale,
+            (true, None) => ExpectedOutcome::Ok,
+        };
+        let holds = match expected {
+            OperationCondition::Outcome(ExpectedOutcome::Ok) => answer.is_ok(),
+            OperationCondition::Outcome(wanted) => outcome == wanted,
+            OperationCondition::TookAtLeast(span) => took >= span,
+        };
+        let other =
+            || format!("the last {} took {took} and was {}", operation.act.verb(), outcome.description());
+        Verdict::from_evidence((!holds).then(other), returned.at)
+    }
+
+    fn judge_history(&self, model: HistoryModel) -> Verdict {
+        let subject = match model {
+            HistoryModel::Linearizable => VerdictSubject::Linearizable,
+            HistoryModel::Sequential => VerdictSubject::Model(ConsistencyModel::Sequential),
+            HistoryModel::Causal => VerdictSubject::Model(ConsistencyModel::Causal),
+            HistoryModel::Pram => VerdictSubject::Model(ConsistencyModel::Pram),
+        };
+        let verdicts =
+            ConsistencyChecker::default().verdicts((self.history, 0), self.ledger, self.simulation);
+        let judged = verdicts.into_iter().find(|judged| judged.subject == subject);
+        judged.map_or_else(|| Verdict::Unknown("nothing has been read".into()), |judged| judged.verdict)
+    }
+
     /// Violated if any part is, with the evidence against all of them.
-    fn judge_all(&self, parts: &[Condition], simulation: &Simulation) -> Verdict {
-        match self.judge_parts(parts, simulation) {
+    fn judge_all(&self, parts: &[Condition]) -> Verdict {
+        match self.judge_parts(parts) {
             (_, evidence, _) if !evidence.is_empty() => Verdict::Violated(evidence),
             (_, _, unknown) => unknown.map_or(Verdict::Holds, Verdict::Unknown),
         }
     }
 
-    fn judge_any(&self, parts: &[Condition], simulation: &Simulation) -> Verdict {
-        match self.judge_parts(parts, simulation) {
+    fn judge_any(&self, parts: &[Condition]) -> Verdict {
+        match self.judge_parts(parts) {
             (true, ..) => Verdict::Holds,
             (_, evidence, unknown) => unknown.map_or(Verdict::Violated(evidence), Verdict::Unknown),
         }
     }
 
     /// True if some part holds; with the evidence against the others, and the first reason for an unknown verdict.
-    fn judge_parts(
-        &self,
-        parts: &[Condition],
-        simulation: &Simulation,
-    ) -> (bool, Vec<Evidence>, Option<String>) {
+    fn judge_parts(&self, parts: &[Condition]) -> (bool, Vec<Evidence>, Option<String>) {
         let (mut holds, mut evidence, mut unknown) = (false, Vec::new(), None);
         for part in parts {
-            match self.judge(part, simulation) {
+            match self.judge(part) {
                 Verdict::Holds => holds = true,
                 Verdict::Violated(more) => evidence.extend(more),
                 Verdict::Unknown(why) => unknown = unknown.or(Some(why)),

@@ -1,9 +1,10 @@
-//! Checks a course: no lesson uses a term of the glossary that a later lesson introduces.
+//! A course as a whole: the names and rules of its lessons, and the check that no lesson uses a term of the glossary that a later
+//! lesson introduces.
 
-use std::sync::Arc;
+use std::{path::Path, sync::Arc};
 
 use crate::scenario::{
-    Scenario, StepAction,
+    LESSON_PREFIX, Scenario, StepAction,
     terms::{GlossaryTerm, TERMS},
 };
 
@@ -17,6 +18,21 @@ pub struct UnintroducedTerm {
     pub term: &'static GlossaryTerm,
     /// The sentence with the term.
     pub sentence: String,
+}
+
+/// The name of a lesson for people: `quorum` for the preset `lesson-quorum`, `seat` for the file `class/seat.yaml`.
+pub fn lesson_name(preset: &str) -> &str {
+    let stem = Path::new(preset).file_stem().and_then(|stem| stem.to_str()).unwrap_or(preset);
+    stem.strip_prefix(LESSON_PREFIX).unwrap_or(stem)
+}
+
+/// The name and the rule of each lesson. A preset that is no lesson, or cannot be read any more, is left out.
+pub fn rules(course: &[String]) -> Vec<(String, String)> {
+    let rule = |preset: &String| {
+        Some((lesson_name(preset).to_owned(), Scenario::find(preset).ok()?.lesson?.rule.clone()))
+    };
+    // Standard input cannot be read twice.
+    course.iter().filter(|preset| *preset != "-").filter_map(rule).collect()
 }
 
 /// All sentences and questions of a lesson, with its rule.

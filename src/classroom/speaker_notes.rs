@@ -84,6 +84,7 @@ fn find_answer(after: &[ScriptStep], choices: &[PredictionChoice]) -> Option<Pre
     let mut until_next = after.iter().take_while(|step| !matches!(step.action, StepAction::Predict { .. }));
     let returned = until_next.find_map(|step| match &step.action {
         StepAction::Read { returns: Some(values), .. } => Some(PredictionChoice::describe(values)),
+        StepAction::Judge { answer, .. } => Some(answer.to_string()),
         _ => None,
     })?;
     choices.iter().find(|choice| *choice.text == *returned).cloned()

@@ -111,7 +111,7 @@ pub(super) struct AppearanceArgs {
 pub(super) enum CliCommand {
     /// The course: lessons in order, from one write to real systems; n goes on, N back
     Lesson {
-        /// Where to begin, by its number; or several lessons, or presets of your own, in the order wanted; or a .txt file that
+        /// Where to begin, by its name (quorum) or number; or several lessons, or presets of your own, in the order wanted; or a .txt file that
         /// lists them, a line each [default: where the
         /// course was left, else 1]
         lessons: Vec<String>,
@@ -254,7 +254,7 @@ pub(super) struct ExportArgs {
 
 #[derive(Debug, clap::Args)]
 pub(super) struct HandoutArgs {
-    /// A lesson of the course by its number, a built-in preset, a YAML file, or - for standard input
+    /// A lesson of the course by its name or number, a built-in preset, a YAML file, or - for standard input
     pub(super) lesson: String,
 
     /// The answers apart: what the run answered, and the sentence that gives the reason

@@ -7,6 +7,7 @@ use clap::CommandFactory as _;
 use crate::{
     base::SimTime,
     check::run_history::Unmodelled,
+    classroom::course::lesson_name,
     export::ExportError,
     scenario::{
         Scenario, builtin_text, lesson_names,
@@ -46,17 +47,25 @@ pub(super) fn expand_lesson_lists(lessons: &[String]) -> Vec<String> {
     lessons.iter().flat_map(of).collect()
 }
 
-/// The preset of a lesson, which is given by its number in the course or by its own name. Prints an error for
-/// a wrong number.
+/// The preset of a lesson, which is given by its name, by its number in the course, or as any preset. Prints an error if there is
+/// none.
 pub(super) fn find_lesson(lesson: &str, out: &mut ConsoleOutput) -> Option<String> {
-    let Ok(number) = lesson.parse::<usize>() else { return Some(lesson.to_owned()) };
     let all: Vec<String> = lesson_names().collect();
-    let found = number.checked_sub(1).and_then(|place| all.get(place));
-    if found.is_none() {
-        let help = format!("they are 1 to {}; `laggard list lesson` shows them", all.len());
-        out.error(&format!("error: there is no lesson {lesson}\n{help}"));
+    let names = || all.iter().map(|preset| lesson_name(preset));
+    let numbered = || lesson.parse::<usize>().ok()?.checked_sub(1);
+    if let Some(preset) =
+        names().position(|name| name == lesson).or_else(numbered).and_then(|place| all.get(place))
+    {
+        return Some(preset.clone());
     }
-    found.cloned()
+    if !is_name(lesson) {
+        return Some(lesson.to_owned());
+    }
+    let list = || format!("the lessons are 1 to {}: {}", all.len(), names().collect::<Vec<_>>().join(", "));
+    let help = nearest(lesson_name(lesson), names())
+        .map_or_else(list, |near| format!("did you mean {}?", quoted(near)));
+    out.error(&format!("error: there is no lesson {}\nhelp: {help}", quoted(lesson)));
+    None
 }
 
 /// Applies `--set` to a preset, and prints an error if a change does not fit.

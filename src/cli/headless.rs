@@ -10,9 +10,9 @@ use std::{
 use crate::{
     base::Seed,
     check::{Verdict, convergence_blocker},
-    classroom::course::unintroduced_terms,
+    classroom::course::{lesson_name, unintroduced_terms},
     lab::{self, ExpectationResult, LessonPrompt, Narrator, RunReport, TimePrecision},
-    scenario::Scenario,
+    scenario::{Scenario, lesson_names},
 };
 
 use super::{
@@ -139,7 +139,12 @@ pub(super) fn check(presets: &[String], seed: Option<Seed>, out: &mut ConsoleOut
             continue;
         };
         let seed = seed.unwrap_or(scenario.seed);
-        let report = with_progress_message(preset, || lab::run(&scenario, seed, |_, _| {}));
+        let mut report = with_progress_message(preset, || lab::run(&scenario, seed, |_, _| {}));
+        report.findings.extend(scenario.goal.as_ref().map(|goal| ExpectationResult {
+            line: goal.line,
+            what: "the goal".into(),
+            verdict: lab::check_goal(&scenario, goal, seed),
+        }));
         let held = report.findings.iter().filter(|finding| finding.verdict.holds()).count();
         let word = match report.exit_code() {
             0 => "ok",
@@ -152,10 +157,10 @@ pub(super) fn check(presets: &[String], seed: Option<Seed>, out: &mut ConsoleOut
         }
         worst = worse_exit_code(worst, report.exit_code());
         if scenario.lesson.is_some() {
-            course.push((split_number(preset), scenario));
+            course.push((shell_order(preset), scenario));
         }
     }
-    // A shell lists the tenth lesson before the second. Any other order is the user's choice.
+    // A shell lists lessons by the alphabet, and the tenth before the second. Any other order is the user's choice.
     if presets.is_sorted() {
         course.sort_by_key(|(name, _)| *name);
     }
@@ -171,11 +176,12 @@ pub(super) fn check(presets: &[String], seed: Option<Seed>, out: &mut ConsoleOut
     worst
 }
 
-/// Splits the name of a file into its text and the number at its end.
-fn split_number(name: &str) -> (&str, u64) {
-    let name = name.trim_end_matches(".yaml");
+/// Sorts the lessons of the built-in course by their place in it, and others by their name and the number at its end.
+fn shell_order(preset: &str) -> (Option<usize>, &str, u64) {
+    let place = lesson_names().position(|lesson| lesson_name(&lesson) == lesson_name(preset));
+    let name = preset.trim_end_matches(".yaml");
     let text = name.trim_end_matches(|c: char| c.is_ascii_digit());
-    (text, name[text.len()..].parse().unwrap_or_default())
+    (place, text, name[text.len()..].parse().unwrap_or_default())
 }
 
 /// Refused is worse than violated, then unknown, then fine.

@@ -66,8 +66,9 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs, ou
         course.push(name);
     }
     if course.is_empty() && !wanted.is_empty() {
-        return out
-            .refuse("error: this file lists no lesson\nhelp: a line each, such as `4` or `my-lesson.yaml`");
+        return out.refuse(
+            "error: this file lists no lesson\nhelp: a line each, such as `quorum` or `my-lesson.yaml`",
+        );
     }
     let first = course.first().unwrap_or(&all[0]).clone();
     // One lesson is a start within the course; several are a course of their own.

@@ -22,6 +22,8 @@ pub struct RunReport {
     pub findings: Vec<ExpectationResult>,
     /// The sentences of the script, each with the position at which everything before it has happened.
     pub said: Vec<(RunPosition, LessonPrompt)>,
+    /// Each `judge` step, and the choice with which it has answered.
+    pub judged: Vec<(usize, Arc<str>)>,
     /// The positions after each performed step.
     pub step_positions: Vec<RunPosition>,
 }
@@ -71,7 +73,8 @@ fn run_within(
     let start = LaboratoryOptions { seed, first_stale_read, clock };
     let laboratory = Laboratory::new(Arc::clone(scenario), start);
     let mut run = HeadlessRun { laboratory, max_steps, facts: FactFeed { delivered: 0, on_fact } };
-    let (mut findings, mut said, mut step_positions) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut findings, mut said, mut judged, mut step_positions) =
+        (Vec::new(), Vec::new(), Vec::new(), Vec::new());
     let mut report = |line, what, verdict| findings.push(ExpectationResult { line, what, verdict });
     // A claim of a lesson that is never false teaches nothing.
     let mut always_true: Vec<usize> = (0..scenario.script.len()).collect();
@@ -90,6 +93,7 @@ fn run_within(
         always_true.retain(|step| claim_holds(*step, run.timeline()));
         let at = run.timeline().position();
         said.extend(done.said.map(|said| (at, said)));
+        judged.extend(done.judged.map(|choice| (done.step, choice)));
         step_positions.push(at);
         let step = format!("step {}", done.step + 1);
         for (what, verdict) in done.verdicts {
@@ -107,18 +111,18 @@ fn run_within(
     let timeline = run.finish();
     let is_complete = timeline.position().step < max_steps;
     for (number, expectation) in (1..).zip(&scenario.expect) {
-        let judge = || timeline.ledger().judge(&expectation.condition, timeline.simulation());
+        let judge = || timeline.judge(&expectation.condition);
         let verdict = if is_complete { judge() } else { cut_off(&timeline) };
         report(expectation.line, format!("expectation {number}"), verdict);
     }
-    RunReport { timeline, findings, said, step_positions }
+    RunReport { timeline, findings, said, judged, step_positions }
 }
 
 /// False for a step without a claim.
 fn claim_holds(step: usize, timeline: &Timeline) -> bool {
     let simulation = timeline.simulation();
     let claim = simulation.scenario().script[step].claim.as_ref();
-    claim.is_some_and(|claim| timeline.ledger().meets(claim, simulation))
+    claim.is_some_and(|claim| timeline.meets(claim))
 }
 
 /// Replays a line from its beginning to its end and passes every fact to `on_fact`.

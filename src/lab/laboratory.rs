@@ -253,6 +253,11 @@ impl Laboratory {
     fn execute(&mut self, request: LaboratoryRequest) {
         use LaboratoryRequest as Request;
         match request {
+            Request::Execute(..)
+                if self.goal_attempt.as_ref().is_some_and(|it| !it.allows_command(&self.timeline)) =>
+            {
+                self.notify(StatusMessage::NoActionLeft);
+            }
             Request::Execute(commands, cause) => {
                 if let Err(refused) = self.apply_commands(commands, &cause) {
                     self.notify(refused);

@@ -1,4 +1,4 @@
-//! The right answer to a question for the class, taken from how its read or write really ended.
+//! The right answer to a question for the class, taken from how its read or write really ended, or from a `judge` step.
 
 use crate::{
     action::Command,
@@ -14,6 +14,15 @@ use super::Snapshot;
 pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
     let steps = snapshot.scenario.script.iter().enumerate().skip(after);
     let steps = steps.take_while(|(_, step)| !matches!(step.action, StepAction::Predict { .. }));
+    if let Some((index, _)) = steps.clone().find(|(_, step)| matches!(step.action, StepAction::Judge { .. }))
+    {
+        let judged = snapshot
+            .script
+            .judged
+            .as_ref()
+            .filter(|(step, _)| *step == index && snapshot.script.next > index);
+        return judged.map(|(_, choice)| AnswerState::Known(choice.clone()));
+    }
     let reads = steps.filter_map(|(index, step)| match &step.action {
         StepAction::Read { command: Command::Submit(read), returns } => Some((index, read, returns.as_ref())),
         _ => None,

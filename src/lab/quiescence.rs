@@ -30,7 +30,7 @@ pub(super) fn is_quiescent(timeline: &Timeline) -> bool {
 pub fn why_never(condition: &Condition, timeline: &Timeline) -> Option<StatusMessage> {
     let simulation = timeline.simulation();
     // Purging a tombstone can make a condition true.
-    if timeline.ledger().meets(condition, simulation) || simulation.will_purge() {
+    if timeline.meets(condition) || simulation.will_purge() {
         return None;
     }
     let has_commands_left = timeline.applied_commands() < timeline.log().len();

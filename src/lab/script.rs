@@ -18,6 +18,9 @@ use super::{
 /// The limit of a `when` or an `until` without its own.
 pub const DEFAULT_LIMIT: SimDuration = ScriptStep::DEFAULT_TIMEOUT;
 
+/// A look into the future gives up after this many steps, which take a few hundredths of a second.
+const LOOKAHEAD_STEPS: usize = 20_000;
+
 /// Something that a run goes on for.
 #[derive(Debug, Clone)]
 pub enum RunTarget {
@@ -48,6 +51,8 @@ pub struct StepResult {
     pub step: usize,
     pub line: usize,
     pub said: Option<LessonPrompt>,
+    /// The choice with which a `judge` step has answered the last question.
+    pub judged: Option<Arc<str>>,
     /// The claims of the step, each with its name.
     pub verdicts: Vec<(String, Verdict)>,
     /// Why the step could not be performed.
@@ -101,9 +106,7 @@ impl RunTarget {
                 (ledger.anomalies().since(*count, *kind).is_some(), now.at >= *end)
             }
             Self::Event { goal, count, deadline: end } => (goal.is_reached(*count, timeline), now.at >= *end),
-            Self::Condition { condition, deadline: end } => {
-                (ledger.meets(condition, simulation), now.at >= *end)
-            }
+            Self::Condition { condition, deadline: end } => (timeline.meets(condition), now.at >= *end),
         };
         if is_reached { Some(true) } else { is_late.then_some(false) }
     }
@@ -118,6 +121,19 @@ impl RunTarget {
             | Self::Anomaly { deadline: time, .. } => *time,
             Self::Answer { .. } => SimTime(u64::MAX),
         }
+    }
+
+    /// The time at which the run reaches it if nobody gives a command. `None` if it does not, or not within
+    /// [`LOOKAHEAD_STEPS`].
+    pub(super) fn reached_at(&self, timeline: &Timeline) -> Option<SimTime> {
+        let mut fork = timeline.fork();
+        for _ in 0..LOOKAHEAD_STEPS {
+            if let Some(is_reached) = self.state(&fork) {
+                return is_reached.then(|| fork.position().at);
+            }
+            self.advance(&mut fork, self.limit());
+        }
+        None
     }
 
     /// Performs the next step if it is due by `stop`. Returns false if none is; then time passes until `stop`.
@@ -306,13 +322,21 @@ impl ScriptRunner {
             }
             _ => None,
         };
-        RunnerPoll::StepDone(StepResult { step: index, line: step.line, said, verdicts, failed })
+        let judged = judged_choice(step, timeline);
+        RunnerPoll::StepDone(StepResult { step: index, line: step.line, said, judged, verdicts, failed })
     }
+}
+
+/// The first choice of a `judge` step whose condition holds. `None` for other steps.
+fn judged_choice(step: &ScriptStep, timeline: &Timeline) -> Option<Arc<str>> {
+    let StepAction::Judge { choices, .. } = &step.action else { return None };
+    let first = choices.iter().find(|(_, condition)| timeline.meets(condition));
+    Some(first.map_or_else(|| "none of these".into(), |(text, _)| Arc::clone(text)))
 }
 
 /// Judges the expected answer of an operation, and the claim of the step.
 fn verdicts(step: &ScriptStep, timeline: &Timeline) -> Vec<(String, Verdict)> {
-    let judge = |condition: &Condition| timeline.ledger().judge(condition, timeline.simulation());
+    let judge = |condition: &Condition| timeline.judge(condition);
     let mut verdicts = Vec::new();
     if let StepAction::Read { returns: Some(values), .. } = &step.action {
         let (expected, right) = (PredictionChoice::describe(values), matching_choices(step, timeline));
@@ -325,6 +349,10 @@ fn verdicts(step: &ScriptStep, timeline: &Timeline) -> Vec<(String, Verdict)> {
             }
         };
         verdicts.push(("the answer".to_owned(), verdict));
+    }
+    if let (StepAction::Judge { answer, .. }, Some(judged)) = (&step.action, judged_choice(step, timeline)) {
+        let other = (judged != *answer).then(|| format!("the run answers {judged}, expected {answer}"));
+        verdicts.push(("the answer".to_owned(), Verdict::from_evidence(other, timeline.position())));
     }
     verdicts.extend(step.claim.as_ref().map(|claim| ("the claim".to_owned(), judge(claim))));
     verdicts
@@ -370,7 +398,7 @@ fn failure_reason(target: &RunTarget, timeline: &Timeline) -> String {
     if let Some(StatusMessage::NeverConverges { helps, .. }) = quiescence::why_never(condition, timeline) {
         return Narrator { timeline }.endless_wait_text(&helps);
     }
-    let why = match timeline.ledger().judge(condition, timeline.simulation()) {
+    let why = match timeline.judge(condition) {
         Verdict::Violated(evidence) => evidence.first().map_or(String::new(), |e| e.text.clone()),
         Verdict::Unknown(why) => why,
         Verdict::Holds => "it held too late".into(),

@@ -198,6 +198,8 @@ pub struct ScriptView {
     pub waits_for: Option<String>,
     /// The last sentence or question, while the playhead stands where the script said it.
     pub said: Option<LessonPrompt>,
+    /// The last `judge` step, and the choice with which it has answered.
+    pub judged: Option<(usize, Arc<str>)>,
     /// The last claim, and whether it held.
     pub claim_result: Option<(String, bool)>,
     /// The user has changed this run, so the sentences of the script may be wrong for it.

@@ -17,13 +17,15 @@ pub struct StepFocus {
     pub endpoints: Option<(ClientId, NodeId)>,
     /// The screen shows a run with this change beside the present one.
     pub comparison: Option<PresetChange>,
+    /// The step is about a consistency model, so the screen shows the operations of all clients.
+    pub shows_history: bool,
 }
 
 impl StepFocus {
     /// The focus of a step:
     ///
     /// - a read or a write: its key, client and replica;
-    /// - a question: those of the next read or write, because the question is about it;
+    /// - a question: those of the next read or write, because the question is about it, or of the last one if a `judge` step follows;
     /// - a sentence: the key of the last read or write, or of the next at the beginning of the script.
     ///
     /// Other steps change nothing. A key in the claim of a step, or in the condition that it waits for, has priority. A
@@ -36,13 +38,14 @@ impl StepFocus {
         let (mut awaited, mut comparison) = (None, None);
         let (key, endpoints) = match &this.action {
             StepAction::Do(_) | StepAction::Read { .. } => request(scenario, this).unzip(),
+            StepAction::Predict { .. } if judges(script.get(step + 1)).is_some() => before().unzip(),
             StepAction::Predict { .. } => after().or_else(before).unzip(),
             StepAction::Say(_) => (before().or_else(after).map(|(key, _)| key), None),
             StepAction::Until(condition, _) => {
                 awaited = Some(condition);
                 (None, None)
             }
-            StepAction::Pause(_) | StepAction::Compare(_) => (None, None),
+            StepAction::Pause(_) | StepAction::Judge { .. } | StepAction::Compare(_) => (None, None),
         };
         if is_prompt(this) {
             let mut since_prompt = script[..step].iter().rev().take_while(|step| !is_prompt(step));
@@ -52,8 +55,30 @@ impl StepFocus {
             });
         }
         let named = this.claim.iter().chain(awaited).find_map(key_of);
-        Self { step, key: named.or(key), endpoints, comparison }
+        Self {
+            step,
+            key: named.or(key),
+            endpoints,
+            comparison,
+            shows_history: is_about_history(script, step),
+        }
     }
+}
+
+/// The conditions of a `judge` step.
+fn judges(step: Option<&ScriptStep>) -> Option<impl Iterator<Item = &Condition>> {
+    let StepAction::Judge { choices, .. } = &step?.action else { return None };
+    Some(choices.iter().map(|(_, condition)| condition))
+}
+
+/// True for a `judge` step that names a consistency model, for its question before it and for the sentence after it.
+fn is_about_history(script: &[ScriptStep], step: usize) -> bool {
+    let judge = match script[step].action {
+        StepAction::Predict { .. } => step + 1,
+        StepAction::Say(_) => step.saturating_sub(1),
+        _ => step,
+    };
+    judges(script.get(judge)).is_some_and(|mut all| all.any(|it| matches!(it, Condition::History(_))))
 }
 
 /// The key of a step's read or write, its client, and the replica that is asked.

@@ -18,7 +18,9 @@ macro_rules! presets {
 
 presets! {
     "favorite-color"
-    "lesson-1" "lesson-2" "lesson-3" "lesson-4" "lesson-5" "lesson-6" "lesson-7" "lesson-8" "lesson-9" "lesson-10"
+    "lesson-replicas" "lesson-lag" "lesson-copies" "lesson-quorum" "lesson-timeouts"
+    "lesson-sessions" "lesson-monotonic" "lesson-conflicts" "lesson-cap" "lesson-histories"
+    "lesson-levels" "lesson-redis" "lesson-cassandra" "lesson-dynamo"
     "cart" "split-brain" "quorum"
     "siblings" "sibling-explosion" "cart-siblings" "cart-or-set" "counter"
     "riak-siblings" "couchdb-notes" "dynamo-sloppy"
@@ -37,9 +39,12 @@ pub fn builtin_presets() -> impl Iterator<Item = (&'static str, String)> {
     PRESETS.iter().map(|(name, text)| (*name, title(text)))
 }
 
-/// The lessons of the course, in order.
+/// The preset of the lesson `quorum` is called `lesson-quorum`.
+pub const LESSON_PREFIX: &str = "lesson-";
+
+/// The presets of the lessons of the course, in order.
 pub fn lesson_names() -> impl Iterator<Item = String> {
-    PRESETS.iter().map(|(name, _)| (*name).to_owned()).filter(|name| name.starts_with("lesson-"))
+    PRESETS.iter().map(|(name, _)| (*name).to_owned()).filter(|name| name.starts_with(LESSON_PREFIX))
 }
 
 /// The text of a built-in preset.

@@ -37,13 +37,19 @@ pub struct Scenario {
 }
 
 /// A task for the user after the lesson.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone)]
 pub struct Goal {
     pub text: Arc<str>,
-    /// The number of commands that suffice.
+    /// The user begins as this client, at its replica.
+    pub client: ClientId,
+    /// The number of commands that the user may give.
     pub actions: usize,
     pub reached: Condition,
     pub hints: Vec<Arc<str>>,
+    /// Steps that reach the goal: the proof that it is possible.
+    pub solution: Vec<ScriptStep>,
+    /// Its line in the file, from 1.
+    pub line: usize,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -119,6 +125,8 @@ pub enum StepAction {
     Say(Arc<str>),
     /// Asks the audience.
     Predict { question: Arc<str>, choices: Vec<PredictionChoice> },
+    /// Answers the last question with the first choice whose condition holds. That must be `answer`.
+    Judge { choices: Vec<(Arc<str>, Condition)>, answer: Arc<str> },
     /// Shows another run beside this one while the next sentence is said.
     Compare(PresetChange),
     /// Runs on until the condition holds; an error if it does not within the limit.

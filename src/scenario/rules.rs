@@ -78,7 +78,8 @@ static STEP: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
         KeyConstraint::OnlyWith { keys: &["within"], of: &["when", "until"] },
         KeyConstraint::RequiresOne { key: "predict", of: &["choices"] },
         KeyConstraint::OnlyWith { keys: &["choices"], of: &["predict"] },
-        KeyConstraint::OnlyWith { keys: &["answer"], of: &OPERATIONS },
+        KeyConstraint::OnlyWith { keys: &["answer"], of: &ANSWERING_STEPS },
+        KeyConstraint::RequiresOne { key: "judge", of: &["answer"] },
     ]
 });
 
@@ -88,9 +89,11 @@ static TEST: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
         KeyConstraint::RequiresOne { key: "replica", of: &["holds", "lacks", "siblings"] },
         KeyConstraint::RequiresOne { key: "replica", of: &["key"] },
         KeyConstraint::OnlyWith { keys: &["key", "holds", "lacks", "siblings"], of: &["replica"] },
-        KeyConstraint::RequiresOne { key: "read", of: &["returns", "stale"] },
+        KeyConstraint::RequiresOne { key: "read", of: &["returns", "stale", "outcome", "took"] },
+        KeyConstraint::RequiresOne { key: "write", of: &["outcome", "took"] },
+        KeyConstraint::OnlyWith { keys: &["outcome", "took"], of: &["read", "write"] },
         KeyConstraint::OnlyWith { keys: &["returns", "stale"], of: &["read"] },
-        KeyConstraint::OnlyWith { keys: &["by"], of: &["upholds", "violated"] },
+        KeyConstraint::OnlyWith { keys: &["by"], of: &["upholds", "violated", "outcome", "took"] },
     ]
 });
 
@@ -98,18 +101,21 @@ static TEST: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
 pub(super) const OPERATIONS: [&str; 7] =
     ["write", "read", "delete", "increment", "decrement", "add", "remove"];
 
+/// The steps that can answer a question.
+static ANSWERING_STEPS: LazyLock<Vec<&str>> = LazyLock::new(|| [&OPERATIONS[..], &["judge"]].concat());
+
 /// The actions of a step, of which it has exactly one.
 static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     let links =
         ["join", "leave", "new_key", "partition", "isolate", "cut", "heal", "repair", "skew", "message"];
     let settings = ["set", "promote", "workload"];
-    let words = ["say", "predict", "compare", "goal", "hint", "pause", "until"];
+    let words = ["say", "predict", "judge", "compare", "goal", "hint", "pause", "until"];
     let faults = NodeFault::ALL.map(|fault| fault.info().name);
     [&OPERATIONS[..], &links, &settings, &words, &faults].concat()
 });
 
 static TESTS: LazyLock<Vec<&str>> = LazyLock::new(|| {
-    let places = ["converged", "replica", "primary", "read"];
+    let places = ["converged", "replica", "primary", "read", "write", "history"];
     let counts = ["in_flight", "stale_reads", "lost_writes", "refused", "timed_out"];
     let measures = ["available", "time_to_consistency", "elapsed", "upholds", "violated"];
     [&places[..], &counts, &measures, &["all", "any", "not"]].concat()

@@ -82,14 +82,23 @@
   meaning: The time that a write carries, by the clock of the replica that took it.
 - name: siblings
   meaning: Concurrent values that are both kept until a client replaces them by one.
+- name: CRDT
+  meaning: A kind of data, such as a counter or a set, whose replicas merge concurrent writes and lose none.
 - name: lost
   meaning: The write was confirmed, but no replica has it any more, nor a value that was built on it.
 - name: CAP
   meaning: While a partition lasts, a store answers every request (A) or never answers wrongly (C), not both.
+- name: CP
+  meaning: During a partition this store refuses some requests, so that no answer is wrong.
+- name: AP
+  meaning: During a partition every replica of this store answers, perhaps with old data.
 - name: PACELC
   meaning: With a partition (P) availability or consistency; else (E) latency or consistency.
 - name: primary
   meaning: The one replica that takes writes; the others follow it.
+- name: monitor
+  aliases: [monitors, Sentinel]
+  meaning: A process that watches the primary. If enough monitors miss it, they promote a replica.
 - name: failover
   meaning: The primary is gone, and a replica takes its place.
 - name: hint
@@ -113,5 +122,9 @@
 - name: speed
   aliases: ["×#"]
   meaning: How fast the simulation runs; ×1 is real time. < and > change it.
+- name: history
+  meaning: All reads and writes of a run, each with its client, its result, and the times of request and answer.
+- name: causal
+  meaning: No client sees a write without the writes that its writer had made or seen before.
 - name: linearizable
   meaning: "The replicas behave like a single copy: after a client has read a value, no later read returns an older one."

@@ -222,12 +222,19 @@ pub fn goal_reached_text(needed: usize, best: usize) -> String {
     if needed > best { format!("{reached} It can be done with {best}.") } else { reached }
 }
 
-/// The actions left to reach a goal, in full and short; `None`: the class has used too many.
-pub fn actions_left_text(left: Option<usize>) -> (String, String) {
+/// The actions left to reach a goal, in full and short.
+pub fn actions_left_text(left: usize) -> (String, String) {
     match left {
-        Some(left) => {
-            (format!("{} left   n: a hint", pluralize(left as u64, "action")), format!("{left} left"))
-        }
-        None => ("u: take one back   n: a hint".into(), "u: back".into()),
+        0 => ("u: take one back   n: a hint".into(), "u: back".into()),
+        _ => (format!("{} left   n: a hint", pluralize(left as u64, "action")), format!("{left} left")),
+    }
+}
+
+/// The user has no action left, and the goal is not reached yet.
+pub fn actions_used_text(waiting_helps: bool) -> &'static str {
+    if waiting_helps {
+        "No action is left. The rest needs only time: Space lets it run."
+    } else {
+        "No action is left, and waiting does not reach the goal."
     }
 }

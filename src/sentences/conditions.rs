@@ -3,10 +3,11 @@
 use crate::{
     action::{
         Condition::{
-            self, All, Any, Available, Converged, Diverged, Elapsed, InFlight, LastRead, LostWrites, Not,
-            Primary, Refused, Replica, Settled, StaleReads, TimeToConsistency, TimedOut, Upholds, Violated,
+            self, All, Any, Available, Converged, Diverged, Elapsed, History, InFlight, LastOperation,
+            LastRead, LostWrites, Not, Primary, Refused, Replica, Settled, StaleReads, TimeToConsistency,
+            TimedOut, Upholds, Violated,
         },
-        CountRange, ReadCondition, ReplicaCondition,
+        CountRange, OperationCondition, OperationKind, ReadCondition, ReplicaCondition,
     },
     base::{ClientId, KeyId, RunPosition},
     data::Value,
@@ -23,6 +24,7 @@ pub fn step_text(step: &ScriptStep, focus: KeyId, names: &DisplayNames) -> Strin
         StepAction::Do(command) | StepAction::Read { command, .. } => command.name().to_owned(),
         StepAction::Say(_) => "say".to_owned(),
         StepAction::Predict { .. } => "ask".to_owned(),
+        StepAction::Judge { .. } => "judge".to_owned(),
         StepAction::Until(until, _) => format!("run until {}", condition(until)),
         StepAction::Pause(span) => format!("wait {span}"),
         StepAction::Compare(change) => format!("compare with {}", change.description),
@@ -65,6 +67,18 @@ pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames)
         LastRead(ReadCondition::Returns(values)) => format!("a read returns {}", values_list(values)),
         LastRead(ReadCondition::Stale(CountRange { at_most: 0, .. })) => "a read is fresh".into(),
         LastRead(ReadCondition::Stale(count)) => format!("a read is {} behind", counted(*count, "version")),
+        LastOperation { kind, client, expected } => {
+            let operation = if *kind == OperationKind::Read { "read" } else { "write" };
+            match expected {
+                OperationCondition::Outcome(outcome) => {
+                    format!("a {operation} is {}{}", outcome.description(), of(client))
+                }
+                OperationCondition::TookAtLeast(span) => {
+                    format!("a {operation} takes at least {span}{}", of(client))
+                }
+            }
+        }
+        History(model) => format!("the history is {}", model.name()),
         InFlight(count) => format!("{} in flight", counted(*count, "message")),
         StaleReads(count) => counted(*count, "stale read"),
         LostWrites(count) => counted(*count, "lost write"),

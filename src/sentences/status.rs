@@ -96,6 +96,9 @@ pub enum StatusMessage {
     /// Of the preset's script, counted from 0.
     #[error("step {}: {why}", step + 1)]
     StepFailed { step: usize, why: String },
+    /// In an attempt to reach the goal of a lesson.
+    #[error("no action is left: u takes one back")]
+    NoActionLeft,
     #[error("the preset's script is at its end")]
     ScriptOver,
     #[error("{0}")]

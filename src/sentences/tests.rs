@@ -676,7 +676,8 @@ fn every_sentence() {
     advice.push(lost_write_text("jam (w1)", Some("fig (w2)"), "concurrent, last write wins", 200));
     advice.push(lost_write_text("jam (w1)", None, "its tombstone was forgotten", 200));
     advice.extend([goal_reached_text(3, 3), goal_reached_text(4, 3)]);
-    advice.extend([actions_left_text(Some(1)).0, actions_left_text(None).0]);
+    advice.extend([actions_left_text(1).0, actions_left_text(0).0]);
+    advice.extend([true, false].map(|waiting_helps| actions_used_text(waiting_helps).to_owned()));
     part("What to try next", advice);
     part("What the laboratory answers", status_messages().iter().map(ToString::to_string).collect());
     let errors = call_errors();

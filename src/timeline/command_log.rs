@@ -5,9 +5,9 @@ use std::sync::Arc;
 use thiserror::Error;
 
 use crate::{
-    action::Command,
+    action::{Command, Condition},
     base::{OperationId, PartitionId, RunPosition, Seed, SimTime},
-    check::{Anomalies, Ledger, Meters, run_history::RunHistory},
+    check::{Anomalies, ConditionJudge, Ledger, Meters, Verdict, run_history::RunHistory},
     scenario::Scenario,
     sim::{CommandError, Simulation},
 };
@@ -121,6 +121,26 @@ impl Timeline {
             anomalies_at_end: None,
             max_commands: MAX_COMMANDS,
         }
+    }
+
+    /// A separate line that begins at the playhead and has no commands. Running it shows what happens if nobody acts.
+    #[must_use]
+    pub fn fork(&self) -> Self {
+        Self::from_keyframe(self.seed, Keyframe { state: Arc::new(self.live.clone()), cursor: 0 })
+    }
+
+    /// Judges a condition at the playhead.
+    pub fn judge(&self, condition: &Condition) -> Verdict {
+        self.condition_judge().judge(condition)
+    }
+
+    /// True if a condition holds at the playhead. Quicker than [`Self::judge`].
+    pub fn meets(&self, condition: &Condition) -> bool {
+        self.condition_judge().meets(condition)
+    }
+
+    fn condition_judge(&self) -> ConditionJudge<'_> {
+        ConditionJudge { simulation: self.simulation(), ledger: self.ledger(), history: self.history() }
     }
 
     pub fn simulation(&self) -> &Simulation {

@@ -15,7 +15,7 @@ use crate::{
     base::{NodeId, WriteId},
     check::Loss,
     data::KeyState,
-    lab::{EventCategory, GoalAttempt, LessonPrompt, Snapshot, diagnosis::RepairPlan},
+    lab::{EventCategory, GoalAttempt, GoalProgress, LessonPrompt, Snapshot, diagnosis::RepairPlan},
     sentences::{
         self, Advice,
         Tip::{
@@ -202,14 +202,18 @@ pub(super) struct Narration {
 
 /// The goal that the class tries to reach, and the commands left for it.
 fn attempt_narration(attempt: &GoalAttempt, ui: &Ui) -> Narration {
-    let GoalAttempt { goal, commands_given, .. } = attempt;
-    if let Some(needed) = attempt.commands_needed() {
-        let text = sentences::goal_reached_text(needed, goal.actions);
-        return Narration { text, progress: ui.next_lesson_label().into(), short: "n".into() };
-    }
-    let (progress, short) = sentences::actions_left_text(goal.actions.checked_sub(*commands_given));
+    let goal = &attempt.goal;
+    let (left, text) = match attempt.progress() {
+        GoalProgress::Reached(needed) => {
+            let text = sentences::goal_reached_text(needed, goal.actions);
+            return Narration { text, progress: ui.next_lesson_label().into(), short: "n".into() };
+        }
+        GoalProgress::ActionsLeft(left) => (left, &*goal.text),
+        used => (0, sentences::actions_used_text(used == GoalProgress::NeedsTime)),
+    };
+    let (progress, short) = sentences::actions_left_text(left);
     let hint = ui.hint.checked_sub(1).and_then(|hint| goal.hints.get(hint));
-    let text = hint.map_or_else(|| goal.text.to_string(), |hint| format!("A hint: {hint}"));
+    let text = hint.map_or_else(|| text.to_owned(), |hint| format!("A hint: {hint}"));
     Narration { text, progress, short }
 }
 

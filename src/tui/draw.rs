@@ -83,6 +83,10 @@ fn draw_body(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) {
         ui.frame.hints = panels::draw_key_hints(paint, rest.take_bottom(1), hints);
     }
     panels::draw_status_line(paint, rest.take_bottom(1), ui, snapshot);
+    if ui.view == View::Operations {
+        // A question covers no operation: the newest are at the bottom.
+        rest.take_bottom(panels::question_rows(ui, area.width));
+    }
     if timebar::is_shown(area, rest.0, ui, snapshot) {
         ui.frame.timebar = timebar::draw(paint, rest.take_bottom(1), ui, snapshot);
     }

@@ -3,7 +3,10 @@
 use std::path::Path;
 
 use crate::{
-    classroom::bookmark::{Bookmark, BookmarkError},
+    classroom::{
+        bookmark::{Bookmark, BookmarkError},
+        course::lesson_name,
+    },
     scenario::{Scenario, builtin_presets},
 };
 
@@ -30,7 +33,11 @@ impl Ui {
             }
         };
         let lessons = (1..).zip(course).map(|(number, lesson): (u32, _)| {
-            ListEntry::new(ListChoice::Name(lesson.clone()), number.to_string(), title(lesson))
+            ListEntry::new(
+                ListChoice::Name(lesson.clone()),
+                format!("{number} {}", lesson_name(lesson)),
+                title(lesson),
+            )
         });
         let first = ListEntry::new(choice, label, text);
         let list = FilterList::new(std::iter::once(first).chain(lessons).collect());

@@ -117,12 +117,14 @@ pub struct Ui {
     pub(crate) export: Option<ExportLayout>,
 }
 
-/// The last page of a lesson.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+/// The last page of a lesson, or of the course.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) enum SummaryPage {
     #[default]
     Hidden,
     Shown,
+    /// The name and the rule of each lesson.
+    Course(Vec<(String, String)>),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -34,7 +34,7 @@ fn list_finds_presets_by_what_they_do_and_by_every_word() {
         builtin_presets().map(|(name, _)| name).filter(|name| partitions(name)).collect();
     partition.sort_unstable();
     assert_eq!(found, partition);
-    assert_eq!(names(&["reader", "Far"]), ["cosmos-levels", "lesson-2"], "settings before sentences");
+    assert_eq!(names(&["reader", "Far"]), ["cosmos-levels", "lesson-lag"], "settings before sentences");
     for (happens, preset) in [("save", "sessions"), ("stale", "favorite-color"), ("seat", "split-brain")] {
         assert!(names(&[happens]).iter().any(|name| name == preset), "{happens}");
     }

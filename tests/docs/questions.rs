@@ -25,5 +25,9 @@ fn each_question_is_answered_by_a_sentence_of_the_course() {
         lessons.insert(lesson);
     }
     let asked = (1..100).take_while(|number| text.contains(&format!("\n{number}. "))).count();
-    assert_eq!((quotes.len(), lessons.len()), (asked, 10), "one sentence each, from every lesson");
+    assert_eq!(
+        (quotes.len(), lessons.len()),
+        (asked, laggard::scenario::lesson_names().count()),
+        "one sentence each, from every lesson"
+    );
 }

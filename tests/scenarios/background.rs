@@ -243,10 +243,7 @@ expect:
     };
     let count = report.timeline.journal().facts().filter(|fact| wrong(&fact.kind)).count();
     assert_eq!(count, 4, "a and b of c, c of a and b, though all were up");
-    assert!(matches!(
-        report.timeline.ledger().judge(&laggard::action::Condition::Settled, report.timeline.simulation()),
-        Verdict::Holds
-    ));
+    assert!(matches!(report.timeline.judge(&laggard::action::Condition::Settled), Verdict::Holds));
 }
 
 /// Gossip that was sent for nothing, and would be answered with the write, is no more on its way than before.

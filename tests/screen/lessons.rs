@@ -31,15 +31,15 @@ fn has_without(pty: &Pty, text: &str, other: &str) {
 #[test]
 fn a_course_goes_on_next_week_at_the_same_question() {
     let folder = folder("course");
-    let mut pty = start(at_home(&folder, &["lesson", "4", "6"]), 80, 24);
+    let mut pty = start(at_home(&folder, &["lesson", "timeouts", "8"]), 80, 24);
     pty.send("n");
-    pty.wait_text("New York is cut off");
+    pty.wait_text("A partition cuts New York off");
     let mut notes = Pty::start(at_home(&folder, &["notes"]), 80, 24);
-    notes.wait_text("right  c: an error");
+    notes.wait_text("right  b: 200");
     pty.send("n");
-    pty.wait_text("What does she get?");
-    has_without(&notes, "Ask what Carol would do", "Alice writes 150");
-    assert!(!pty.look().text().contains("Ask what Carol"), "the class sees no notes");
+    pty.wait_text("PREDICT");
+    has_without(&notes, "Most say a", "Carol writes 200");
+    assert!(!pty.look().text().contains("Most say a"), "the class sees no notes");
     leave(&mut pty);
     notes.wait_text("left here");
     leave(&mut notes);
@@ -48,11 +48,11 @@ fn a_course_goes_on_next_week_at_the_same_question() {
     pty.wait_text("go on");
     pty.wait_text("Two writes at once");
     pty.send("\r");
-    has_without(&pty, "What does she get?", "go on  ");
-    pty.send("c\r");
-    pty.wait_text("An error, though 100 lies right there.");
+    has_without(&pty, "a-e: answer", "go on  ");
+    pty.send("b\r");
+    pty.wait_text("The 200 that ended in an error.");
     pty.send("N");
-    pty.wait_text("What does she get?");
+    pty.wait_text("a-e: answer");
     leave(&mut pty);
 }
 
@@ -88,7 +88,7 @@ fn a_lesson_that_has_changed_since_says_so_and_begins_anew() {
 #[test]
 fn a_file_may_list_a_course() {
     let folder = folder("listed");
-    fs::write(folder.join("monday.txt"), "# for the second year\n3\nlesson-7  # CAP\n").expect("a file");
+    fs::write(folder.join("monday.txt"), "# for the second year\n3\ncap  # CAP\n").expect("a file");
     let mut pty = start(at_home(&folder, &["lesson", "monday.txt"]), 80, 24);
     pty.wait_text("How many copies?");
     leave(&mut pty);
@@ -139,7 +139,7 @@ fn reach(pty: &mut Pty, keys: &str) {
     pty.wait("the goal", reached);
 }
 
-/// Ten programs side by side: each question answered, rightly or wrongly, to the last page; then the goal; then the next lesson.
+/// All lessons side by side: each question answered, rightly or wrongly, to the last page; then the goal; then the next lesson.
 #[test]
 fn each_lesson_is_walked_and_its_goal_reached_by_keys() {
     let folder = folder("walked");
@@ -157,7 +157,11 @@ fn each_lesson_is_walked_and_its_goal_reached_by_keys() {
         pty.wait_text("left   n: a hint");
         reach(&mut pty, keys);
         pty.send("n");
-        pty.wait_text(if number == 10 { "Ctrl-O opens any" } else { "n: begin the lesson" });
+        pty.wait_text(if number == goals::REACHED.len() {
+            "The rules of the course"
+        } else {
+            "n: begin the lesson"
+        });
         leave(&mut pty);
     };
     std::thread::scope(|scope| {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::{
     base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimTime},
-    classroom::participants::AnswerState,
+    classroom::{course::lesson_name, participants::AnswerState},
     lab::{self, EventLine, LessonPrompt, Narrator, RunPlayback, RunReport, Snapshot, StepFocus, outcome},
     scenario::{PredictionChoice, Scenario, StepAction, file::Lesson},
     tui::shell_quote,
@@ -55,7 +55,7 @@ pub struct AnsweredQuestion {
     pub answer: Option<Arc<str>>,
     /// The step of the script that gave the answer.
     answer_step: usize,
-    /// The last event before the answer.
+    /// The event of the read that gave the answer.
     pub event: Option<EventLine>,
     /// The next sentence of the script. It explains the answer, and so gives it away.
     pub reason: Option<NarrationLine>,
@@ -140,6 +140,14 @@ impl HandoutContent {
         })
     }
 
+    /// True if the class may read this item before it has answered: a question, a sentence before the first question, or the
+    /// sentence that leads into a later one. All other sentences explain answers.
+    pub(super) fn is_before_answers(&self, item: usize) -> bool {
+        let is_question = |item: &HandoutItem| matches!(item, HandoutItem::Question(_));
+        let (before, from_here) = self.items.split_at(item);
+        !before.iter().any(is_question) || from_here.iter().take(2).any(is_question)
+    }
+
     /// Every sentence and question, in order.
     pub fn narration(&self) -> impl Iterator<Item = &NarrationLine> {
         self.items.iter().flat_map(|item| {
@@ -157,7 +165,7 @@ impl HandoutContent {
         let seed = self.seed.0;
         let has_own_seed = self.seed == self.scenario().seed;
         let open = match self.reference.lesson.filter(|_| has_own_seed) {
-            Some(number) => format!("laggard lesson {number}"),
+            Some(_) => format!("laggard lesson {}", lesson_name(&preset)),
             None if has_own_seed => format!("laggard {preset}"),
             None => format!("laggard {preset} --seed {seed}"),
         };
@@ -180,11 +188,14 @@ impl HandoutContent {
                 RunMoment::By(time) => run.advance_to_time(*time),
             }
             let position = run.timeline().position();
+            let question = self.question_at(position);
             let step = self.report.step_positions.partition_point(|done| *done < position);
-            let focus = self.focus_by_step.get(step).or(self.focus_by_step.last());
+            let focus = self.focus_by_step.get(question.unwrap_or(step)).or(self.focus_by_step.last());
             let (key, request) = focus.copied().unwrap_or((self.scenario().focus, None));
             let mut snapshot = run.snapshot_at_playhead(key);
-            self.hide_answer(&mut snapshot, position);
+            if let Some(step) = question {
+                self.hide_answers(&mut snapshot, step);
+            }
             visit(&snapshot, request);
         }
     }
@@ -205,15 +216,19 @@ impl HandoutContent {
         Some(snapshot)
     }
 
-    /// The picture at a question shows the question, not its answer.
-    fn hide_answer(&self, snapshot: &mut Snapshot, position: RunPosition) {
-        let steps = self.scenario().script.iter().zip(&self.report.step_positions).enumerate();
-        for (index, (step, _)) in steps.filter(|(_, (_, at))| **at == position) {
-            if let StepAction::Predict { question, choices } = &step.action {
-                let (question, choices) = (Arc::clone(question), choices.clone());
-                snapshot.script.said = Some(LessonPrompt::Question { question, choices });
-                snapshot.script.next = index + 1;
-            }
+    /// The step that asks a question at this position.
+    fn question_at(&self, position: RunPosition) -> Option<usize> {
+        let mut steps = self.scenario().script.iter().zip(&self.report.step_positions);
+        steps.rposition(|(step, at)| *at == position && matches!(step.action, StepAction::Predict { .. }))
+    }
+
+    /// The picture at a question shows neither its answer nor the answers that clients got earlier.
+    fn hide_answers(&self, snapshot: &mut Snapshot, step: usize) {
+        if let StepAction::Predict { question, choices } = &self.scenario().script[step].action {
+            let (question, choices) = (Arc::clone(question), choices.clone());
+            snapshot.script.said = Some(LessonPrompt::Question { question, choices });
+            snapshot.script.next = step + 1;
+            snapshot.operations = Arc::default();
         }
     }
 
@@ -250,21 +265,25 @@ impl HandoutContent {
         choices: Vec<PredictionChoice>,
     ) -> AnsweredQuestion {
         let after = question_step + 1;
-        let steps = self.scenario().script.iter().zip(&self.report.step_positions).skip(after);
-        let steps = steps.take_while(|(step, _)| !matches!(step.action, StepAction::Predict { .. }));
-        let moments: Vec<RunMoment> = steps.map(|(_, at)| RunMoment::At(*at)).collect();
-        let (mut next, mut found) = (after, None);
-        self.replay(&moments, |snapshot, _| {
-            next += 1;
-            if found.is_none() {
-                let mut snapshot = snapshot.clone();
-                snapshot.script.next = next;
-                found = outcome(&snapshot, after).map(|answer| (answer, next - 1, snapshot.view.position));
-            }
+        let steps = self.scenario().script.iter().zip(&self.report.step_positions).enumerate().skip(after);
+        let mut steps = steps.take_while(|(_, (step, _))| !matches!(step.action, StepAction::Predict { .. }));
+        let mut run = RunPlayback::of(&self.report.timeline);
+        let found = steps.find_map(|(step, (_, at))| {
+            run.advance_to(*at);
+            let mut snapshot = run.snapshot_at_playhead(self.scenario().focus);
+            snapshot.script.next = step + 1;
+            snapshot.script.judged = self.report.judged.iter().find(|(judge, _)| *judge == step).cloned();
+            outcome(&snapshot, after).map(|answer| (answer, step, *at))
         });
         let (answer, answer_step, event) = match found {
             Some((AnswerState::Known(answer), step, at)) => {
-                (Some(answer), step, self.events.iter().rev().find(|event| event.at <= at).cloned())
+                // No single event shows what a `judge` step has found.
+                let is_read = matches!(self.scenario().script[step].action, StepAction::Read { .. });
+                (
+                    Some(answer),
+                    step,
+                    self.events.iter().rev().find(|event| is_read && event.at <= at).cloned(),
+                )
             }
             _ => (None, question_step, None),
         };

@@ -14,11 +14,13 @@ use crate::{
 
 use super::content::{AnsweredQuestion, HandoutContent, HandoutItem, NarrationLine, RunMoment};
 
-/// The sheet for the class: sentences and questions, each with a picture, without the answers.
+/// The sheet for the class: each question with its picture and the sentences that lead to it. A story without questions has
+/// all its sentences and pictures.
 pub fn handout(content: &HandoutContent) -> String {
     let pictures = pictures(content, content.items.iter().map(HandoutItem::line));
+    let asks = content.questions().next().is_some();
     let (mut text, mut number, mut last) = (heading(content, ""), 0, None);
-    for item in &content.items {
+    for (_, item) in content.items.iter().enumerate().filter(|(index, _)| content.is_before_answers(*index)) {
         let NarrationLine { text: sentence, at } = item.line();
         // Writing to a String cannot fail.
         if let HandoutItem::Question(question) = item {
@@ -27,31 +29,35 @@ pub fn handout(content: &HandoutContent) -> String {
             for choice in &question.choices {
                 let _ = writeln!(text, "- [ ] {}: {}", choice.letter, escape_markdown(&choice.text));
             }
-            text.push('\n');
+            text.extend(["\n", &pictures[at]]);
         } else {
             let _ = writeln!(text, "{}  _{}_\n", escape_markdown(sentence), at.at);
+            // If nothing has happened since the last picture, it would be the same.
+            let is_new = !asks && last.replace(*at) != Some(*at);
+            text.extend(
+                comparison_picture(content, item.line()).or_else(|| is_new.then(|| pictures[at].clone())),
+            );
         }
-        // If nothing has happened since the last picture, it would be the same.
-        let is_new = last.replace(*at) != Some(*at);
-        text.extend(
-            comparison_picture(content, item.line()).or_else(|| is_new.then(|| pictures[at].clone())),
-        );
     }
-    // The rule comes last: it answers the questions.
-    if let Some(lesson) = content.lesson() {
-        let _ = writeln!(text, "## To remember\n\n> {}\n", escape_markdown(&lesson.rule));
-        if let Some(beyond) = &lesson.beyond {
-            let _ = writeln!(text, "{}\n", escape_markdown(beyond));
-        }
+    if !asks {
+        text += &rule_section(content);
     }
     text + &rerun_section(content)
 }
 
-/// The sheet for the teacher: each answer, the event and the sentence that explain it, and a picture.
+/// The sheet for the teacher: each answer with the event, the sentences and the pictures that explain it; then the rule.
 pub fn answers(content: &HandoutContent) -> String {
-    let pictures = pictures(content, content.questions().filter_map(|question| question.reason.as_ref()));
-    let mut text = heading(content, ": the answers");
-    for (number, question) in (1..).zip(content.questions()) {
+    let pictures = pictures(content, content.narration());
+    let (mut text, mut number) = (heading(content, ": the answers"), 0);
+    for (index, item) in content.items.iter().enumerate() {
+        let HandoutItem::Question(question) = item else {
+            if !content.is_before_answers(index) {
+                let _ = writeln!(text, "{}\n", escape_markdown(&item.line().text));
+                text.extend(comparison_picture(content, item.line()));
+            }
+            continue;
+        };
+        number += 1;
         text += &question_text(number, question);
         if let Some(answer) = question.lettered_answer() {
             let _ = writeln!(text, "**{}**\n", escape_markdown(&answer));
@@ -66,10 +72,16 @@ pub fn answers(content: &HandoutContent) -> String {
             comparison_picture(content, reason).unwrap_or_else(|| pictures[&reason.at].clone())
         }));
     }
-    if content.questions().next().is_none() {
+    if number == 0 {
         text += "It asks nothing.\n\n";
     }
-    text + &rerun_section(content)
+    text + &rule_section(content) + &rerun_section(content)
+}
+
+fn rule_section(content: &HandoutContent) -> String {
+    let Some(lesson) = content.lesson() else { return String::new() };
+    let beyond = lesson.beyond.as_ref().map(|beyond| format!("{}\n\n", escape_markdown(beyond)));
+    format!("## To remember\n\n> {}\n\n{}", escape_markdown(&lesson.rule), beyond.unwrap_or_default())
 }
 
 fn heading(content: &HandoutContent, suffix: &str) -> String {

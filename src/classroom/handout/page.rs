@@ -135,7 +135,7 @@ impl<'a> HandoutPage<'a> {
 
     fn items(&self) -> String {
         let (mut text, mut number, mut last) = (String::new(), 0, None);
-        for item in &self.content.items {
+        for (index, item) in self.content.items.iter().enumerate() {
             let at = item.line().at;
             let frame = self.frame_index(at);
             // If nothing has happened since the last picture, it would be the same.
@@ -148,7 +148,12 @@ impl<'a> HandoutPage<'a> {
             }
             let still = self.figure(item.line(), still);
             let (class, body) = match item {
-                HandoutItem::Sentence(line) => ("", format!("<p>{}</p>{still}", escape_xml(&line.text))),
+                HandoutItem::Sentence(line) if self.content.is_before_answers(index) => {
+                    ("", format!("<p>{}</p>{still}", escape_xml(&line.text)))
+                }
+                HandoutItem::Sentence(line) => {
+                    ("", covered(&format!("<p>{}</p>{still}", escape_xml(&line.text))))
+                }
                 HandoutItem::Question(question) => {
                     number += 1;
                     (" class=\"asks\"", self.question(number, question, still))
@@ -205,11 +210,10 @@ impl<'a> HandoutPage<'a> {
     fn rule(&self) -> String {
         let Some(lesson) = self.content.lesson() else { return String::new() };
         let beyond = lesson.beyond.as_ref().map(|beyond| format!("<p>{}</p>", escape_xml(beyond)));
-        format!(
-            "<section class=\"rule\"><h2>To remember</h2><blockquote>{}</blockquote>{}</section>",
-            escape_xml(&lesson.rule),
-            beyond.unwrap_or_default()
-        )
+        let rule =
+            format!("<blockquote>{}</blockquote>{}", escape_xml(&lesson.rule), beyond.unwrap_or_default());
+        let rule = if self.content.questions().next().is_some() { covered(&rule) } else { rule };
+        format!("<section class=\"rule\"><h2>To remember</h2>{rule}</section>")
     }
 
     fn events(&self) -> String {
@@ -255,6 +259,11 @@ fn comparison_figure(snapshot: &Snapshot, frames: &mut FrameSequence) -> String 
     let words: Vec<String> =
         describe_cluster(snapshot).into_iter().chain(["The other run:".into()]).chain(other).collect();
     format!("<figure class=\"compared\">{}</figure>", frames.still(&frame, &words.join(" ")))
+}
+
+/// Hides text that tells an answer until the reader opens it.
+fn covered(html: &str) -> String {
+    format!("<details class=\"later\"><summary>Read this after you have answered</summary>{html}</details>")
 }
 
 /// Replaces each `{{name}}` in the template. The parts may contain `{{`.

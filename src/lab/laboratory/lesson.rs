@@ -1,11 +1,11 @@
 //! The preset's script on a line that people travel. After a step back, the script repeats the same sentences at the
 //! same moments. After an undo of its command, it performs that step anew.
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 use crate::{
     action::{Command, KeyOperation},
-    base::{RunPosition, SimTime},
+    base::{RunPosition, SimDuration, SimTime},
     classroom::participants::NAME_PREFIX,
     lab::{
         ClockState, CommandSource, CompareWith, LessonPrompt, LoggedCommand, ScriptView, StatusMessage,
@@ -21,6 +21,9 @@ use super::state::{Laboratory, PerformedStep, RunUntil, ScriptAdvance, StaleRead
 
 /// If the script awaits a time further away than this on the wall clock, the run goes there at once.
 const LONG_WAIT: Duration = Duration::from_secs(20);
+/// A class watches a lesson run for at most this long. A longer wait jumps to [`LEAD_IN`] before its end.
+const LONG_LESSON_WAIT: Duration = Duration::from_secs(5);
+const LEAD_IN: SimDuration = SimDuration::secs(1);
 
 impl PerformedStep {
     /// True if it lies after the playhead. Another line has other steps, so only the time counts there.
@@ -254,6 +257,9 @@ impl Laboratory {
             self.said_at = self.timeline.position();
             self.stop();
         }
+        if let Some(choice) = &result.judged {
+            self.script.judged = Some((result.step, Arc::clone(choice)));
+        }
         // A failed claim is shown rather than one that holds.
         let failing = result.verdicts.iter().find(|(_, verdict)| !verdict.holds());
         let shown = failing.or(result.verdicts.last());
@@ -296,6 +302,13 @@ impl Laboratory {
         match (self.script_advance, target) {
             (ScriptAdvance::To(_), RunTarget::Answer { .. }) => Some(now + DEFAULT_LIMIT),
             (ScriptAdvance::To(_), _) => Some(limit),
+            (ScriptAdvance::Sentence, RunTarget::Time(_) | RunTarget::Condition { .. })
+                if self.scenario.lesson.is_some() =>
+            {
+                let end = target.reached_at(&self.timeline).unwrap_or(limit);
+                let is_long = self.speed.wall_duration(end.since(now)) > LONG_LESSON_WAIT;
+                is_long.then(|| SimTime(end.0.saturating_sub(LEAD_IN.0))).filter(|time| *time > now)
+            }
             (_, RunTarget::Time(_)) => {
                 Some(limit).filter(|_| self.speed.wall_duration(limit.since(now)) > LONG_WAIT)
             }

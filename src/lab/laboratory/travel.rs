@@ -135,7 +135,7 @@ impl Laboratory {
 
     pub(super) fn run_until(&mut self, condition: Condition, limit: SimDuration, clock_after: ClockState) {
         let description = condition_text(&condition, self.focus, &self.timeline.simulation().names());
-        if self.timeline.ledger().meets(&condition, self.timeline.simulation()) {
+        if self.timeline.meets(&condition) {
             self.notify(StatusMessage::Already(description));
         } else if let Some(why) = quiescence::why_never(&condition, &self.timeline) {
             self.notify(why);
@@ -277,7 +277,8 @@ impl Laboratory {
             let ends = self.awaited_result().is_some() || self.check_stops();
             if ends || !self.step(until) {
                 let now = self.timeline.position().at;
-                self.fast_forward_to = self.fast_forward_to.filter(|time| !ends && now < *time);
+                // After a fast-forward, a running clock goes on from here.
+                self.clock_changed |= self.fast_forward_to.take_if(|time| ends || now >= *time).is_some();
                 return false;
             }
         }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::action::SessionGuarantee;
+use crate::action::{ExpectedOutcome, HistoryModel, SessionGuarantee};
 use crate::base::{Probability, SimDuration};
 
 use super::either::{ValueByKind, either, scalar_or, schema};
@@ -58,13 +58,23 @@ pub struct ConditionFields {
     /// This replica is up and takes itself for the primary.
     pub primary: Option<String>,
 
-    /// What a read returned, `last` for the latest one; with one of `returns`, `stale`.
+    /// What a read returned, `last` for the latest one; with one of `returns`, `stale`, `outcome`, `took`.
     pub read: Option<LastKeyword>,
     /// The read returned exactly this (a list: these siblings); `null` for no value.
     #[serde(default, deserialize_with = "ExpectedValues::present")]
     pub returns: Option<ExpectedValues>,
     /// Whether the read missed an acknowledged write, or by how many versions.
     pub stale: Option<ExpectedStaleness>,
+
+    /// How a write ended, `last` for the latest one that has finished; with one of `outcome`, `took`.
+    pub write: Option<LastKeyword>,
+    /// How the read or write ended for its client.
+    pub outcome: Option<ExpectedOutcome>,
+    /// How long the client waited for the answer. A bare duration is the least that will do.
+    pub took: Option<ExactOrBounds<SimDuration>>,
+
+    /// The history of all clients so far satisfies this consistency model.
+    pub history: Option<HistoryModel>,
 
     /// How many messages are on their way.
     pub in_flight: Option<ExactOrBounds<u64>>,
@@ -87,7 +97,7 @@ pub struct ConditionFields {
     pub upholds: Option<SessionGuarantee>,
     /// A session lost this guarantee.
     pub violated: Option<SessionGuarantee>,
-    /// The client of the session. Stands beside `upholds` or `violated`. Default: any.
+    /// The client of the session or of the operation. Stands beside `upholds`, `violated`, `outcome` or `took`. Default: any.
     pub by: Option<String>,
 
     /// All of these are true.

@@ -2,17 +2,17 @@
 
 use serde::Deserialize;
 
-use super::condition::ConditionConfig;
+use super::{condition::ConditionConfig, step::StepConfig};
 
 /// What makes a preset a lesson of the course.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Lesson {
     /// How many minutes it takes in a class.
     pub minutes: u32,
     /// What one can predict after it; goes on the words "you can predict".
     pub predict: String,
-    /// What to remember of it, in a line or two that can be quoted.
+    /// What to remember of it, in a line or two that can be quoted. The last page of a course lists its first sentence.
     pub rule: String,
     /// Words of the field that it introduces, as help has them (`?`): no lesson before it in a course uses them.
     #[serde(default)]
@@ -24,16 +24,20 @@ pub struct Lesson {
 }
 
 /// What to bring about by oneself.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct GoalConfig {
     /// What, in a sentence.
     pub say: String,
-    /// With how many commands it can be done.
+    /// The client as which one begins, at its replica. Default: the first.
+    pub by: Option<String>,
+    /// How many commands one may give.
     pub actions: u32,
     /// The condition that ends it.
     pub reached: ConditionConfig,
     /// What to try, one after the other, for those who ask.
     #[serde(default)]
     pub hints: Vec<String>,
+    /// Steps that reach it from the beginning. `check` plays them; no screen shows them.
+    pub solution: Vec<StepConfig>,
 }

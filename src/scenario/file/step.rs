@@ -107,7 +107,7 @@ pub struct StepConfig {
     /// For the speaker alone: `laggard notes` shows it in a second terminal while the step is the last that was done, and the
     /// screen never does. Stands beside an action, or alone.
     pub note: Option<String>,
-    /// A question for the audience, answered by a later read or write with an `answer`.
+    /// A question for the audience, answered by a later read, write or `judge` with an `answer`.
     pub predict: Option<String>,
     /// The answers to choose from, by letter: values that a read may return, `OK` for a write, `refused`, `a timeout`, or
     /// `an error` for any failure. Stands beside `predict`.
@@ -115,6 +115,9 @@ pub struct StepConfig {
     /// The letter of the right choice of the latest `predict`; the operation must end that way. Stands beside a read or a
     /// write, and the script waits for its end.
     pub answer: Option<String>,
+    /// Lets the run answer the latest `predict` without a read: a condition for each letter. The first one that holds is the
+    /// answer, and `answer` beside it says which that must be.
+    pub judge: Option<BTreeMap<String, ConditionConfig>>,
     /// Shows beside the run, while the next sentence is said, how it would have gone with something else from the
     /// beginning.
     pub compare: Option<CompareStep>,

@@ -1,7 +1,10 @@
 //! Conditions of a preset as [`Condition`]s, which `check` judges.
 
 use crate::{
-    action::{Condition, CountRange, ReadCondition, ReplicaCondition},
+    action::{
+        Condition, CountRange, ExpectedOutcome, OperationCondition, OperationKind, ReadCondition,
+        ReplicaCondition,
+    },
     base::{ClientId, KeyId, NodeId, Probability, SimDuration},
     data::Value,
     scenario::{
@@ -42,7 +45,11 @@ impl PresetResolver<'_> {
                 self.require_primary(&at.key("primary"));
                 Condition::Primary(self.node(name, &at.key("primary")))
             }
+            ConditionFields { outcome: Some(_), .. } | ConditionFields { took: Some(_), .. } => {
+                self.last_operation(test, at)
+            }
             ConditionFields { read: Some(_), .. } => self.last_read(test, at),
+            ConditionFields { history: Some(model), .. } => Condition::History(*model),
             ConditionFields { upholds: Some(guarantee), .. } => {
                 Condition::Upholds { guarantee: *guarantee, client: self.session_client(test, at) }
             }
@@ -114,6 +121,25 @@ impl PresetResolver<'_> {
         })
     }
 
+    fn last_operation(&mut self, test: &ConditionFields, at: PathRef) -> Condition {
+        let kind = if test.write.is_some() { OperationKind::Write } else { OperationKind::Read };
+        let client = self.session_client(test, at);
+        let condition = |expected| Condition::LastOperation { kind, client, expected };
+        if let Some(limit) = &test.took {
+            let reached = |span| condition(OperationCondition::TookAtLeast(span));
+            return self.at_least_condition(limit, &at.key("took"), Self::span, reached, next_span);
+        }
+        let outcome = test.outcome.unwrap_or(ExpectedOutcome::Ok);
+        if (kind, outcome) == (OperationKind::Write, ExpectedOutcome::Stale) {
+            self.add_error(
+                &at.key("outcome"),
+                "only a read can be stale",
+                "a write ends as `ok` or as `error`",
+            );
+        }
+        condition(OperationCondition::Outcome(outcome))
+    }
+
     /// The values that a read gives or a replica holds.
     pub(super) fn expected_values(&mut self, outcome: &ExpectedValues, at: PathRef) -> Vec<Value> {
         match outcome {
@@ -146,8 +172,7 @@ impl PresetResolver<'_> {
             let at = at.key("available");
             self.at_least_condition(limit, &at, |_, share, _| share, Condition::Available, next)
         } else if let Some(limit) = &test.elapsed {
-            let next = |span: SimDuration| Some(SimDuration(span.0 + 1));
-            self.at_least_condition(limit, &at.key("elapsed"), Self::span, Condition::Elapsed, next)
+            self.at_least_condition(limit, &at.key("elapsed"), Self::span, Condition::Elapsed, next_span)
         } else if let Some(times) = &test.time_to_consistency {
             self.time_to_consistency(times, &at.key("time_to_consistency"))
         } else {
@@ -162,7 +187,7 @@ impl PresetResolver<'_> {
         limit: &ExactOrBounds<T>,
         at: PathRef,
         read: fn(&mut Self, T, PathRef) -> T,
-        reached: fn(T) -> Condition,
+        reached: impl Fn(T) -> Condition + Copy,
         next: fn(T) -> Option<T>,
     ) -> Condition {
         match limit {
@@ -220,6 +245,10 @@ impl PresetResolver<'_> {
         }
         both(Some(Condition::All(parts)), None)
     }
+}
+
+fn next_span(span: SimDuration) -> Option<SimDuration> {
+    span.0.checked_add(1).map(SimDuration)
 }
 
 fn not(condition: Condition) -> Condition {

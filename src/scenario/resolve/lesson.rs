@@ -1,8 +1,9 @@
 //! Rules for lessons only: sentences are short, most of them have a claim that the run judges, and every question gets an
 //! answer.
 
+use crate::base::ClientId;
 use crate::scenario::{
-    Goal,
+    Goal, ReplicaSpec,
     file::{self, Lesson, StepConfig},
     limits::MAX_STEPS,
     path::{BorrowedPath, PathRef},
@@ -33,7 +34,7 @@ impl PresetResolver<'_> {
         self.check_questions(steps);
     }
 
-    pub(super) fn goal(&mut self, goal: &file::GoalConfig, at: PathRef) -> Goal {
+    pub(super) fn goal(&mut self, goal: &file::GoalConfig, replicas: &[ReplicaSpec], at: PathRef) -> Goal {
         self.check_text(&goal.say, &at.key("say"), LineMode::Many);
         let hints = at.key("hints");
         for (index, hint) in goal.hints.iter().enumerate() {
@@ -41,9 +42,12 @@ impl PresetResolver<'_> {
         }
         Goal {
             text: goal.say.trim_end().into(),
+            client: goal.by.as_ref().map_or(ClientId(0), |name| self.client(name, &at.key("by"))),
             actions: goal.actions as usize,
             reached: self.condition(&goal.reached, &at.key("reached")),
             hints: goal.hints.iter().map(|hint| hint.trim_end().into()).collect(),
+            solution: self.script(&goal.solution, replicas, &at.key("solution")),
+            line: self.source_line(&at.path()).0,
         }
     }
 
@@ -80,8 +84,7 @@ impl PresetResolver<'_> {
         for (index, _) in steps.iter().enumerate().filter(|(_, step)| step.predict.is_some()) {
             let mut after = steps[index + 1..].iter().take_while(|step| step.predict.is_none());
             if !after.any(|step| step.answer.is_some()) {
-                let help =
-                    "let the run answer it: `answer`, with the letter, beside the `read` that shows it";
+                let help = "let the run answer it: `answer`, with the letter, beside the `read` or `judge` that shows it";
                 self.add_error(&script.index(index).key("predict"), "nothing answers this question", help);
             }
         }

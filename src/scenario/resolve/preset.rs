@@ -93,11 +93,12 @@ impl PresetResolver<'_> {
         self.regions_hold_values(&top.key("data"));
         self.check_sibling_tracking();
         let (settings, keys) = (self.settings.clone(), self.keys.list().to_vec());
+        // An attempt begins without the keys and clients that the script adds.
+        let goal = preset.lesson.as_ref().and_then(|lesson| lesson.goal.as_ref());
+        let goal = goal.map(|goal| Arc::new(self.goal(goal, &replicas, &top.key("lesson").key("goal"))));
         self.declare_new_keys(preset);
         let script = self.script(&preset.script, &replicas, &top.key("script"));
         let expect = self.expectations(preset, &top.key("expect"));
-        let goal = preset.lesson.as_ref().and_then(|lesson| lesson.goal.as_ref());
-        let goal = goal.map(|goal| Arc::new(self.goal(goal, &top.key("lesson").key("goal"))));
         Scenario {
             title: preset.title.clone(),
             text: self.report.document().source().text.as_str().into(),

@@ -9,7 +9,9 @@ use crate::{
     data::Value,
     scenario::{
         PredictionChoice, PresetChange, ReplicaSpec, ScriptStep, StepAction, StepTiming,
-        file::{CompareStep, ExpectedValues, PartitionStep, PauseDuration, SkewStep, StepConfig},
+        file::{
+            CompareStep, ConditionConfig, ExpectedValues, PartitionStep, PauseDuration, SkewStep, StepConfig,
+        },
         limits::{MAX_SPAN, MAX_STEPS},
         path::{DocumentPath, PathRef},
         problem::quoted,
@@ -162,6 +164,9 @@ impl PresetResolver<'_> {
                     StepAction::Read { command, returns }
                 }
             }
+            StepConfig { judge: Some(conditions), answer, .. } => {
+                self.judge(conditions, answer.as_deref().unwrap_or_default(), state, at)
+            }
             StepConfig { until: Some(condition), .. } => {
                 StepAction::Until(self.condition(condition, &at.key("until")), self.wait_limit(step, at))
             }
@@ -195,6 +200,29 @@ impl PresetResolver<'_> {
                 None => return Vec::new(),
             },
         }]
+    }
+
+    fn judge(
+        &mut self,
+        conditions: &BTreeMap<String, ConditionConfig>,
+        answer: &str,
+        state: &ScriptState,
+        at: PathRef,
+    ) -> StepAction {
+        let text =
+            |values: Option<Vec<Value>>| PredictionChoice::describe(&values.unwrap_or_default()).into();
+        let judge_at = at.key("judge");
+        let values = self.answer(answer, state, &at.key("answer"));
+        if values.is_some() && !conditions.contains_key(answer) {
+            let message = format!("the right answer {} has no condition", quoted(answer));
+            self.add_error(&judge_at, message, "give it one, such as `{b: {lost_writes: 1}}`");
+        }
+        let mut choices = Vec::new();
+        for (letter, condition) in conditions.iter().filter(|_| values.is_some()) {
+            let at = judge_at.key(letter);
+            choices.push((text(self.answer(letter, state, &at)), self.condition(condition, &at)));
+        }
+        StepAction::Judge { choices, answer: text(values) }
     }
 
     fn say(&mut self, prefix: &str, text: &str, at: PathRef) -> StepAction {

@@ -4,13 +4,16 @@ use std::{mem, sync::Arc};
 
 use crate::{
     action::Command,
-    classroom::participants::{AnswerState, NAME_PREFIX, NameVisibility, ScreenSummary},
-    lab::{GoalAttempt, LaboratoryRequest, LessonPrompt, Snapshot, outcome},
-    scenario::{Scenario, ScriptStep, StepAction},
+    classroom::{
+        course,
+        participants::{AnswerState, NAME_PREFIX, NameVisibility, ScreenSummary},
+    },
+    lab::{GoalAttempt, GoalProgress, LaboratoryRequest, LessonPrompt, Snapshot, outcome},
+    scenario::{Goal, Scenario, ScriptStep, StepAction},
     sentences::Refusal,
     tui::{
-        registry::{self, Action, KeymapLayer},
-        ui::{ActionResult, Effect, Overlay, QuestionPhase, SummaryPage, Ui, Votes},
+        registry::{self, Action, ActionGroup, KeymapLayer},
+        ui::{ActionResult, Effect, Overlay, QuestionPhase, SummaryPage, Ui, View, Votes},
     },
 };
 
@@ -19,17 +22,23 @@ impl Ui {
     pub(super) fn on_lesson_action(&mut self, action: Action, snapshot: &Snapshot) -> Option<ActionResult> {
         // Help lies over the page, which is there again afterwards.
         let stays = self.overlay.is_open() || matches!(action, Action::Help | Action::Redraw);
-        let on_page = !stays && mem::take(&mut self.summary_page) == SummaryPage::Shown;
+        let page = if stays { SummaryPage::Hidden } else { mem::take(&mut self.summary_page) };
+        let on_page = page == SummaryPage::Shown;
         match (action, &snapshot.goal_attempt) {
-            (Action::Close | Action::TellBack | Action::Backward, _) if on_page => Some(Ok(Vec::new())),
-            (Action::Inspect, _) if on_page && snapshot.scenario.goal.is_some() => {
-                self.hint = 0;
-                Some(Ok(vec![Effect::Request(LaboratoryRequest::Try)]))
+            (Action::Close | Action::TellBack | Action::Backward, _) if page != SummaryPage::Hidden => {
+                Some(Ok(Vec::new()))
             }
-            (Action::TellOn | Action::Forward, Some(attempt)) if attempt.commands_needed().is_none() => {
-                Some(self.give_hint(attempt))
+            (Action::TellOn | Action::Forward, _) if matches!(page, SummaryPage::Course(_)) => {
+                self.summary_page = page;
+                Some(Err(Refusal::LastLesson))
             }
-            (Action::TellOn | Action::Forward, Some(_)) => Some(self.open_next_lesson()),
+            (Action::Inspect, _) if on_page => {
+                Some(Ok(self.start_attempt(snapshot.scenario.goal.as_ref()?, snapshot)))
+            }
+            (Action::TellOn | Action::Forward, Some(attempt)) => Some(match attempt.progress() {
+                GoalProgress::Reached(_) => self.open_next_lesson(),
+                _ => self.give_hint(attempt),
+            }),
             (Action::TellOn | Action::Forward, None) if self.is_lesson_over(snapshot) => {
                 if on_page {
                     return Some(self.open_next_lesson());
@@ -37,8 +46,28 @@ impl Ui {
                 self.summary_page = SummaryPage::Shown;
                 Some(Ok(Vec::new()))
             }
+            (_, Some(_))
+                if matches!(registry::entry(action)?.group, ActionGroup::Program | ActionGroup::Move) =>
+            {
+                None
+            }
+            // The goal and the actions left come back in place of a hint.
+            (_, Some(_)) => {
+                self.hint = 0;
+                None
+            }
             _ => None,
         }
+    }
+
+    /// Begins the lesson's run again, as the client that the goal names.
+    fn start_attempt(&mut self, goal: &Goal, snapshot: &Snapshot) -> Vec<Effect> {
+        (self.hint, self.view) = (0, View::Cluster);
+        let home = snapshot.scenario.client(goal.client).map_or(0, |client| client.node.index());
+        let mut effects = self.select_replica(home);
+        self.selection.keep_client(goal.client);
+        effects.insert(0, Effect::Request(LaboratoryRequest::Try));
+        effects
     }
 
     fn is_lesson_over(&self, snapshot: &Snapshot) -> bool {
@@ -47,8 +76,14 @@ impl Ui {
         snapshot.scenario.lesson.is_some() && is_at_end && !self.question.is_open()
     }
 
+    /// After the last lesson of a course, shows the rules of all its lessons.
     fn open_next_lesson(&mut self) -> ActionResult {
-        Ok(vec![Effect::OpenPreset(self.next_lesson().ok_or(Refusal::LastLesson)?)])
+        if let Some(next) = self.next_lesson() {
+            return Ok(vec![Effect::OpenPreset(next)]);
+        }
+        self.course_position().ok_or(Refusal::LastLesson)?;
+        self.summary_page = SummaryPage::Course(course::rules(&self.options.course));
+        Ok(Vec::new())
     }
 
     /// Shows the next hint in place of the goal, and after the last one the goal again.
@@ -62,13 +97,20 @@ impl Ui {
 
     /// What `n` does at the end of a lesson.
     pub(crate) fn next_lesson_label(&self) -> &'static str {
-        if self.next_lesson().is_some() { "n: the next lesson" } else { "this was the last lesson" }
+        match (self.next_lesson(), self.course_position()) {
+            (Some(_), _) => "n: the next lesson",
+            (None, Some(_)) => "n: all the rules",
+            (None, None) => "this was the last lesson",
+        }
     }
 
     fn next_lesson(&self) -> Option<String> {
-        let course = &self.options.course;
-        let index = course.iter().position(|lesson| Some(lesson) == self.preset.as_ref())?;
-        course.get(index + 1).cloned()
+        self.options.course.get(self.course_position()? + 1).cloned()
+    }
+
+    /// `None` if the open preset is no lesson of the course.
+    fn course_position(&self) -> Option<usize> {
+        self.options.course.iter().position(|lesson| Some(lesson) == self.preset.as_ref())
     }
 
     /// Opens a question when the script comes to it, also when the user has gone back.

@@ -44,10 +44,14 @@ impl Ui {
         if self.step_focus == *focus {
             return;
         }
-        let compares = |focus: &Option<StepFocus>| focus.as_ref().is_some_and(|it| it.comparison.is_some());
-        if compares(focus) {
-            self.view = View::Compare;
-        } else if compares(&self.step_focus) && self.view == View::Compare {
+        let view_of = |focus: &Option<StepFocus>| match focus {
+            Some(StepFocus { comparison: Some(_), .. }) => Some(View::Compare),
+            Some(StepFocus { shows_history: true, .. }) => Some(View::Operations),
+            _ => None,
+        };
+        if let Some(view) = view_of(focus) {
+            self.view = view;
+        } else if view_of(&self.step_focus) == Some(self.view) {
             self.view = View::Cluster;
         }
         self.step_focus.clone_from(focus);

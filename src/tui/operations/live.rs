@@ -78,6 +78,10 @@ impl<'a> RunRows<'a> {
 
     /// The verdict in a few words, and how it looks.
     fn verdict(&self, operation: &RunOperation) -> (String, ColourRole, RowMark) {
+        // A verdict would answer the question to the class.
+        if self.snapshot.has_question() && operation.answer.as_ref().is_some_and(OperationOutcome::is_ok) {
+            return ("OK".into(), Dim, RowMark::Nothing);
+        }
         if self.wrongs.lost(operation.op) {
             let how = match self.snapshot.write_outcomes.get(&operation.op) {
                 Some(WriteOutcome::RolledBack) => "LOST: rolled back",

@@ -108,8 +108,9 @@ pub(crate) fn draw_situation(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snaps
         [one] => format!("partition {}", paint.clip(&describe_partition(snapshot, &one.shape), 24)),
         many => format!("{} partitions", many.len()),
     };
-    let stale = stale.unwrap_or_else(|| "none stale".to_owned());
-    let parts = [stale].into_iter().chain(conflict).chain(away).chain([partition]);
+    // A question hides which replicas are stale.
+    let stale = stale.or_else(|| (!snapshot.has_question()).then(|| "none stale".to_owned()));
+    let parts = stale.into_iter().chain(conflict).chain(away).chain([partition]);
     let text = join(parts.chain(next_message(ui, snapshot)), "  ");
     paint.text(area, 0, format!(" {text}"), ColourRole::Text);
 }
@@ -215,7 +216,7 @@ fn agreement_line(
     (detail, count): (DetailLevel, usize),
 ) -> Line<'static> {
     if snapshot.hidden_replica().is_some() {
-        return paint.span_line(" One replica is covered: the question is what it answers.", ColourRole::Dim);
+        return paint.span_line(" One replica is covered. What does it answer?", ColourRole::Dim);
     }
     let agreement = &snapshot.convergence;
     let converged = agreement.converged();

@@ -1,27 +1,21 @@
-//! The last page of a lesson: its rule, and a summary of the run. A reader understands the page without the lesson.
+//! The last page of a lesson: its rule, and a summary of the run. A reader understands the page without the lesson. And the
+//! last page of a course: all its rules.
 
 use crate::{
     check::pluralize,
     lab::Snapshot,
-    terminal::paint::{ColourRole, Line, Painter, Rect, join, wrap},
+    terminal::paint::{ColourRole, Line, Painter, Rect, cells, join, wrap},
     tui::ui::{QuestionResult, SummaryPage, Ui},
 };
 
 /// Draws the page over the picture, from the second row on.
 pub(crate) fn draw_summary_page(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
-    let Some(lesson) = snapshot.scenario.lesson.as_ref().filter(|_| ui.summary_page == SummaryPage::Shown)
-    else {
-        return;
+    let lesson = match (&ui.summary_page, &snapshot.scenario.lesson) {
+        (SummaryPage::Course(rules), _) => return draw_course_page(paint, area, rules),
+        (SummaryPage::Shown, Some(lesson)) => lesson,
+        _ => return,
     };
-    let area = Rect { y: area.y + 1, height: area.height.saturating_sub(1), ..area };
-    paint.clear(area);
-    paint.rule(area, &format!("{}: the end", snapshot.scenario.title));
-    let page = Rect {
-        x: area.x + 3,
-        y: area.y + 2,
-        width: area.width.saturating_sub(6),
-        height: area.height.saturating_sub(3),
-    };
+    let page = draw_empty_page(paint, area, &format!("{}: the end", snapshot.scenario.title));
     let rule = wrap(&lesson.rule, page.width).into_iter();
     let mut lines: Vec<Line<'_>> = rule.map(|line| paint.bold_span(line, ColourRole::Text).into()).collect();
     let asked = ui.question.results.iter().filter(|result| result.has_guesses()).map(describe_question);
@@ -29,21 +23,68 @@ pub(crate) fn draw_summary_page(paint: &mut Painter<'_>, area: Rect, ui: &Ui, sn
     let goal = snapshot.scenario.goal.as_ref();
     let about = [
         ("but", lesson.beyond.clone()),
+        (
+            "words",
+            Some(format!("{} (? explains them)", lesson.terms.join(", ")))
+                .filter(|_| !lesson.terms.is_empty()),
+        ),
         ("seen", Some(describe_run(snapshot))),
         ("asked", Some(asked).filter(|asked| !asked.is_empty())),
         ("now", Some(format!("You can predict {}.", lesson.predict))),
         ("try", goal.map(|goal| goal.text.to_string())),
     ];
-    for (head, text) in about {
-        let Some(text) = text else { continue };
-        lines.push(Line::default());
+    let paragraphs = about.into_iter().filter_map(|(head, text)| {
         let head = paint.span(format!("{head:<6}"), ColourRole::Dim);
-        lines.extend(paint.hanging_lines(&head, wrap(&text, page.width.saturating_sub(6)), ColourRole::Text));
+        Some(paint.hanging_lines(&head, wrap(&text?, page.width.saturating_sub(6)), ColourRole::Text))
+    });
+    let paragraphs: Vec<Vec<Line<'_>>> = paragraphs.map(|lines| lines.into_iter().collect()).collect();
+    // Empty lines give way before any text does.
+    let mut spare = usize::from(page.height)
+        .saturating_sub(2 + lines.len() + paragraphs.iter().map(Vec::len).sum::<usize>());
+    for paragraph in paragraphs {
+        lines.extend((spare > 0).then(Line::default));
+        spare = spare.saturating_sub(1);
+        lines.extend(paragraph);
     }
     paint.lines(page, &lines);
     let attempt = if goal.is_some() { "Enter: try it   " } else { "" };
     let next = format!("{}   {attempt}N: back   Esc: away", ui.next_lesson_label());
     paint.text(page, page.height.saturating_sub(1), next, ColourRole::HintKey);
+}
+
+/// Clears the screen below its first row and draws the title. Returns the area for the text.
+fn draw_empty_page(paint: &mut Painter<'_>, area: Rect, title: &str) -> Rect {
+    let area = Rect { y: area.y + 1, height: area.height.saturating_sub(1), ..area };
+    paint.clear(area);
+    paint.rule(area, title);
+    Rect {
+        x: area.x + 3,
+        y: area.y + 2,
+        width: area.width.saturating_sub(6),
+        height: area.height.saturating_sub(3),
+    }
+}
+
+/// Each rule in full if all of them fit, else its first sentence.
+fn draw_course_page(paint: &mut Painter<'_>, area: Rect, rules: &[(String, String)]) {
+    let page = draw_empty_page(paint, area, "The rules of the course");
+    let name_width = rules.iter().map(|(name, _)| name.chars().count() + 2).max().unwrap_or(0);
+    let text_width = page.width.saturating_sub(cells(name_width));
+    let lines_of = |shorten: fn(&str) -> &str| -> Vec<Line<'_>> {
+        let lines = |(name, rule): &(String, String)| {
+            let head = paint.span(format!("{name:<name_width$}"), ColourRole::Dim);
+            paint.hanging_lines(&head, wrap(shorten(rule), text_width), ColourRole::Text)
+        };
+        rules.iter().flat_map(lines).collect()
+    };
+    let room = usize::from(page.height.saturating_sub(1));
+    let mut lines = lines_of(|rule| rule);
+    if lines.len() > room {
+        lines = lines_of(|rule| rule.split_inclusive(". ").next().unwrap_or(rule));
+    }
+    let more = if lines.len() > room { "   a larger window shows more" } else { "" };
+    paint.lines(Rect { height: cells(room), ..page }, &lines);
+    paint.text(page, cells(room), format!("the end of the course   Esc: away{more}"), ColourRole::HintKey);
 }
 
 /// The last sentence of a question, the answer, and the votes.

@@ -1,8 +1,10 @@
 //! The course, walked by key presses alone.
 
 use crate::{
-    lab::LessonPrompt,
-    scenario::{Scenario, StepAction, lesson_names},
+    action::Condition,
+    base::{ClientId, NodeId},
+    lab::{GoalProgress, LessonPrompt, StatusMessage},
+    scenario::{PredictionChoice, Scenario, StepAction, lesson_names},
     sentences::Refusal,
     tui::{registry::KeymapLayer, ui::SummaryPage},
 };
@@ -15,7 +17,10 @@ mod goals;
 
 /// More would not fit into a class.
 const MOST_PRESSES: usize = 12;
-const MINUTES: u32 = 45;
+/// A lecture of 90 minutes has room for the course, and for questions.
+const MINUTES: u32 = 70;
+/// From a press to the next sentence.
+const LONGEST_WAIT_MS: u64 = 5_000;
 
 fn lesson(name: &str) -> Scenario {
     Scenario::find(name).expect("built in")
@@ -29,14 +34,14 @@ pub(super) fn go_on(stage: &mut Stage, answer: &str) -> Option<String> {
     } else {
         stage.keys("n");
     }
-    for _ in 0..200 {
+    for _ in 0..LONGEST_WAIT_MS / 500 {
         if stage.snapshot().script.waits_for.is_none() {
             break;
         }
         stage.wait(500);
     }
     let snapshot = stage.snapshot();
-    assert_eq!(snapshot.script.waits_for, None, "it waits in vain");
+    assert_eq!(snapshot.script.waits_for, None, "{}: the class waits too long", snapshot.scenario.title);
     if let Some((what, holds)) = &snapshot.script.claim_result {
         assert!(holds, "{}: {what} is not so at {:?}", snapshot.scenario.title, snapshot.script.said);
     }
@@ -51,7 +56,7 @@ fn every_lesson_takes_few_presses_whatever_the_class_answers_and_ends_on_its_rul
             let mut presses = 0;
             while stage.ui.summary_page == SummaryPage::Hidden {
                 let text = stage.text(80, 24);
-                let drawn = ["╭ 2 ", "╔ 2 ", "this run"];
+                let drawn = ["╭ 2 ", "╔ 2 ", "this run", "─ operations"];
                 assert!(drawn.iter().any(|card| text.contains(card)), "the picture stays\n{text}");
                 go_on(&mut stage, answer);
                 presses += 1;
@@ -66,7 +71,7 @@ fn every_lesson_takes_few_presses_whatever_the_class_answers_and_ends_on_its_rul
 
 #[test]
 fn one_goes_back_through_a_lesson_and_forth_again() {
-    let mut stage = Stage::new(lesson("lesson-1"));
+    let mut stage = Stage::new(lesson("lesson-replicas"));
     let first: Vec<Option<String>> = (0..4).map(|_| go_on(&mut stage, "a")).collect();
     for back in (0..3).rev() {
         stage.keys("N");
@@ -92,50 +97,136 @@ fn a_sentence_of_a_lesson_has_two_lines_and_a_claim_of_its_own() {
     assert!(minutes <= MINUTES, "{minutes} minutes");
 }
 
+/// A lesson, told to its end, whose goal the user begins to try.
+fn attempt(name: &str) -> Stage {
+    let mut stage = Stage::new(lesson(name));
+    while stage.ui.summary_page == SummaryPage::Hidden {
+        go_on(&mut stage, "a");
+    }
+    stage.keys("⏎");
+    stage
+}
+
+fn progress(stage: &Stage) -> GoalProgress {
+    stage.snapshot().goal_attempt.as_ref().expect("an attempt").progress()
+}
+
 #[test]
 fn each_goal_is_reached_by_keys_with_as_many_actions_as_it_says() {
     assert_eq!(REACHED.map(|(name, _)| name.to_owned()).to_vec(), lesson_names().collect::<Vec<_>>());
     let mut missed = Vec::new();
     for (name, keys) in REACHED {
-        let mut stage = Stage::new(lesson(name));
-        while stage.ui.summary_page == SummaryPage::Hidden {
-            go_on(&mut stage, "a");
-        }
-        stage.keys("⏎");
-        let trial = |stage: &Stage| stage.snapshot().goal_attempt.clone().expect("a trial");
-        assert_eq!((trial(&stage).commands_given, trial(&stage).commands_needed()), (0, None), "{name}");
-        let text = stage.text(80, 24);
-        assert!(text.contains(" left   n: a hint"), "{name}\n{text}");
+        let mut stage = attempt(name);
+        let scenario = lesson(name);
+        let goal = scenario.goal.as_ref().expect("a goal");
+        assert_eq!(progress(&stage), GoalProgress::ActionsLeft(goal.actions), "{name}");
+        let home = scenario.clients[goal.client.index()].node;
+        assert_eq!((stage.ui.selection.client, stage.ui.selection.replica), (goal.client, home), "{name}");
         stage.keys("n");
         assert!(stage.text(80, 24).contains("A hint: "), "{name}");
         stage.keys(keys);
-        let trial = trial(&stage);
-        if trial.commands_needed() != Some(trial.goal.actions) {
-            missed.push(format!(
-                "{name}: {:?} with {}, not {}\n{}",
-                trial.commands_needed(),
-                trial.commands_given,
-                trial.goal.actions,
-                stage.text(80, 24)
-            ));
+        if progress(&stage) != GoalProgress::Reached(goal.actions) {
+            missed.push(format!("{name}: {:?}\n{}", progress(&stage), stage.text(80, 24)));
         }
     }
     assert!(missed.is_empty(), "{}", missed.join("\n"));
 }
 
 #[test]
+fn a_goal_counts_the_client_that_it_names_and_ends_with_its_actions() {
+    let mut stage = attempt("lesson-replicas");
+    stage.keys("3w2r");
+    assert_eq!(
+        (stage.snapshot().tally.stale_reads, progress(&stage)),
+        (1, GoalProgress::Missed),
+        "Cleo wrote"
+    );
+    stage.keys("1w");
+    assert_eq!(stage.snapshot().notification.message, Some(StatusMessage::NoActionLeft));
+    assert_eq!(stage.snapshot().commands, (2, 2));
+    stage.keys("uu");
+    assert_eq!(progress(&stage), GoalProgress::ActionsLeft(2));
+    stage.keys("1w2r");
+    assert_eq!(progress(&stage), GoalProgress::Reached(2));
+    stage.keys("w");
+    assert_eq!(stage.snapshot().commands.0, 3, "after the goal the run is free");
+
+    let mut stage = attempt("lesson-levels");
+    assert_eq!((stage.ui.selection.client, stage.ui.selection.replica), (ClientId(1), NodeId(2)));
+    stage.keys("opw");
+    assert_eq!(progress(&stage), GoalProgress::NeedsTime);
+}
+
+/// Where the run answers at once, the screen covers the replica that holds the answer, or hides the verdicts.
+#[test]
+fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
+    let (mut questions, mut about_a_stale_read, mut letters) = (0, 0, [0; 3]);
+    for name in lesson_names() {
+        let mut stage = Stage::new(lesson(&name));
+        while stage.ui.summary_page == SummaryPage::Hidden {
+            let (asked, text) = (stage.snapshot(), stage.text(80, 24));
+            go_on(&mut stage, "a");
+            if !asked.has_question() {
+                continue;
+            }
+            assert!(["STALE", "fresh", "LOST"].iter().all(|verdict| !text.contains(verdict)), "{text}");
+            let result = stage.ui.question.results.last().expect("an answer");
+            assert_eq!(result.step, asked.script.next, "{name}");
+            let is_covered = asked.hidden_replica().is_some() || *result.answer == *PredictionChoice::ERROR;
+            match &asked.scenario.script[asked.script.next].action {
+                StepAction::Read { returns: Some(_), .. } => assert!(is_covered, "{text}"),
+                StepAction::Judge { choices, .. } => {
+                    assert!(matches!(choices[0].1, Condition::History(_)), "{text}")
+                }
+                _ => {}
+            }
+            let Some(LessonPrompt::Question { choices, .. }) = &asked.script.said else { unreachable!() };
+            letters[choices.iter().position(|choice| choice.text == result.answer).expect("a choice")] += 1;
+            let mut rest = asked.scenario.script[asked.script.next..stage.snapshot().script.next].iter();
+            let by_a_read = rest.any(|step| matches!(step.action, StepAction::Read { returns: Some(_), .. }));
+            about_a_stale_read +=
+                usize::from(by_a_read && stage.snapshot().tally.stale_reads > asked.tally.stale_reads);
+            questions += 1;
+        }
+    }
+    assert!(3 * about_a_stale_read <= questions, "{about_a_stale_read} of {questions}");
+    assert!(letters.iter().all(|right| 2 * right <= questions), "one letter is mostly right: {letters:?}");
+}
+
+#[test]
+fn the_last_page_of_the_course_has_the_rule_of_every_lesson() {
+    let course: Vec<String> = lesson_names().collect();
+    let last = course.last().expect("a lesson");
+    let mut stage = Stage::new(lesson(last));
+    (stage.ui.preset, stage.ui.options.course) = (Some(last.clone()), course.clone().into());
+    while !matches!(stage.ui.summary_page, SummaryPage::Course(_)) {
+        go_on(&mut stage, "a");
+    }
+    let (small, large) = (stage.text(80, 24), stage.text(200, 55));
+    for name in &course {
+        let rule = lesson(name).lesson.expect("a lesson").rule.clone();
+        assert!(small.contains(rule.split(". ").next().expect("a sentence")), "{name}\n{small}");
+        assert!(large.contains(&rule), "{name}\n{large}");
+    }
+    stage.keys("n");
+    assert_eq!(stage.refusal(), Some(&Refusal::LastLesson));
+    stage.keys("⎋");
+    assert_eq!(stage.ui.summary_page, SummaryPage::Hidden);
+}
+
+#[test]
 fn votes_stand_beside_the_answer_until_the_next_press_and_on_the_last_page() {
-    let mut stage = Stage::new(lesson("lesson-1"));
+    let mut stage = Stage::new(lesson("lesson-replicas"));
     while stage.ui.layer() != KeymapLayer::Question {
         go_on(&mut stage, "a");
     }
     let text = stage.text(80, 24);
     assert!(!text.contains("STALE") && !text.contains("fresh"), "the picture gives nothing away\n{text}");
-    stage.keys("b+++a+v");
+    stage.keys("a+++b+v");
     assert_eq!(stage.ui.votes(), [0; 5], "a second vote");
-    stage.keys("a++b+⏎|");
+    stage.keys("b++a+⏎|");
     let text = stage.text(80, 24);
-    for shown in ["✓[a]", "1 of 4 were right, then 2", "(first 3)"] {
+    for shown in ["✓[b]", "1 of 4 were right, then 2", "(first 3)"] {
         assert!(text.contains(shown), "{shown}\n{text}");
     }
     stage.keys("c");

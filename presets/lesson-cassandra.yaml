@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../assets/preset.schema.json
 #
-# The eighth lesson, second part (`laggard lesson 9`): the real ones when a machine is away for an hour. Cassandra.
+# `laggard lesson cassandra`: a machine is away for an hour.
 # (Cassandra manual, "Hints".)
 
 title: "The real ones: Cassandra"
@@ -9,7 +9,7 @@ lesson:
   minutes: 3
   predict: what a Cassandra node answers that has just come back, and how it catches up
   terms: [hint]
-  rule: A Cassandra node that returns answers with what it has. Hints, reads and repairs bring it up to date, and none of them comes first.
+  rule: A Cassandra node that returns answers before it catches up. Hints, reads and repairs bring it up to date later.
   goal:
     say: Let Cassandra answer with the old order.
     actions: 2
@@ -17,6 +17,7 @@ lesson:
     hints:
       - One answer is enough here. Who has not heard yet?
       - Order in Oslo (1, w), and ask Rome at once (3, r).
+    solution: [write: {by: ann, key: order, value: tea}, read: {by: ben, key: order}]
 
 system: cassandra
 cluster: {replicas: [oslo, lima, rome]}
@@ -34,14 +35,14 @@ script:
   - restart: rome
   - pause: 1s
   - predict: Rome is back, and Ben asks it a second later. One answer is enough for him. What does he get?
-    choices: {a: tea, b: none, c: an error}
-    note: Most say a, for a node surely catches up before it serves. Ask who would answer until then.
+    choices: {a: none, b: tea, c: an error}
+    note: Most say b, for a node surely catches up before it serves. Ask who would answer until then.
   - read: {by: ben, key: order, level: one}
-    answer: b
+    answer: a
   - say: The old answer. A node does not catch up before it serves.
     claim: {read: last, stale: true}
   - until: {replica: rome, key: order, holds: tea}
-  - say: Some seconds later Oslo hands over the hint, and Rome has the tea. Had Ben asked two of three, he would have seen it at once.
+  - say: Only now, many seconds later, Oslo hands over the hint. Had Ben asked two of three, he would have seen the tea at once.
     claim: {replica: rome, key: order, holds: tea}
 
 expect: [{lost_writes: 0}]

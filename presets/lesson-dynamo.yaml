@@ -1,22 +1,24 @@
 # yaml-language-server: $schema=../assets/preset.schema.json
 #
-# The eighth lesson, third part (`laggard lesson 10`): the real ones when two of three copies are away. Dynamo.
+# `laggard lesson dynamo`: two of three copies are away.
 # (DeCandia et al. 2007, §4.6, "sloppy quorum".)
 
 title: "The real ones: Dynamo"
-about: Two of three copies are away, others stand in for them, and a read misses what was confirmed.
+about: Two of three copies are away, and others stand in for them. Does R + W > N still hold?
 lesson:
   minutes: 3
   predict: whether R + W > N still holds where healthy neighbours stand in for failed replicas
   terms: [stand-in]
-  rule: Dynamo takes a write as long as anybody can keep it. R + W > N promises an overlap only while the N are always the same machines.
+  rule: With stand-ins, a quorum read can miss a confirmed write. R + W > N promises an overlap only while the N are always the same machines.
   goal:
-    say: Let a read miss a confirmed order, though all machines are up again.
+    say: Let a read at QUORUM miss a confirmed order.
     actions: 6
     reached: {read: last, stale: true}
     hints:
       - Who keeps the order while Rome and Lima are down?
-      - Let Rome and Lima fail (c), order in Oslo (w), start both again (C), and read in Rome at once (r).
+      - Crash Rome and Lima (c), order in Oslo (w), and run (Space) until the OK. Restart both (C), and read in Rome at once (r).
+    solution:
+      [crash: rome, crash: lima, write: {by: ann, key: order, value: tea}, pause: 1500ms, restart: rome, restart: lima, read: {by: ben, key: order}]
 
 system: dynamo
 cluster:
@@ -35,14 +37,14 @@ script:
   - pause: 1500ms
   - say: The order lives in Oslo, Rome and Lima; two must confirm. Rome and Lima have failed. Bern and Cork stand in, and Ann is told OK.
     claim: {all: [{replica: oslo, key: order, holds: tea}, {refused: 0}]}
+  - predict: Rome and Lima will come back. At once Ben asks Rome, and waits for two of three. What does he get?
+    choices: {a: tea, b: an error, c: none}
+    note: Most say a, for 2 + 2 is more than 3. Ask which three machines that sum is about.
   - restart: rome
   - restart: lima
-  - predict: Rome and Lima are back. Ben asks two of three, and these two answer first. What does he get?
-    choices: {a: tea, b: none, c: an error}
-    note: Most say a, for 2 + 2 is more than 3. Ask which three machines that sum is about.
   - read: {by: ben, key: order}
-    answer: b
-  - say: Nothing, though 2 + 2 is more than 3. Neither of them has the order. It is in Oslo and with the stand-ins.
+    answer: c
+  - say: No order, though 2 + 2 is more than 3. Rome and Lima answered first, and neither has it. It is in Oslo and with the stand-ins.
     claim: {read: last, stale: true}
   - until: converged
   - say: Oslo's answer comes later and repairs them. Nothing was lost, it was only missed.

@@ -1,0 +1,69 @@
+# yaml-language-server: $schema=../assets/preset.schema.json
+#
+# `laggard lesson copies`: what another copy is good for, and what it costs.
+
+title: How many copies?
+about: Four copies of a balance, and machines that fail. What is one more copy good for?
+lesson:
+  minutes: 5
+  predict: how many machines may fail before a majority is gone, and how many copies lack a write right after its OK
+  terms: [level, quorum]
+  rule: A quorum is more than half of the copies. 3 copies survive one loss, 5 survive two, and 4 still only one. Each further copy is one more that may lag.
+  goal:
+    say: Make a write fail although all four machines are up.
+    actions: 2
+    reached: {all: [{write: last, outcome: error}, {timed_out: 1}]}
+    hints:
+      - Three of four must confirm. Which replica could be without the others?
+      - Cut off Bern (1, p), write there (w), and let time run (Space).
+    solution: [isolate: bern, write: {key: balance, value: 150}]
+
+cluster:
+  replicas: [bern, cork, lima, rome]
+  replication: {leaderless: {n: 4, write: quorum, read: quorum, timeout: 1s}}
+network: {latency: 100ms}
+clients: [{name: ann, at: bern}, {name: ben, at: cork}]
+data: {balance: 100}
+
+script:
+  - say: Four copies of a balance. More than half must confirm a write or answer a read. Such a majority, here three, is a quorum.
+    claim: {replica: bern, key: balance, holds: 100}
+  - crash: rome
+  - write: {by: ann, key: balance, value: 150}
+  - pause: 1s
+  - say: One machine has failed. The three others confirm a write of 150.
+    claim: {all: [{replica: lima, key: balance, holds: 150}, {write: last, outcome: ok}]}
+  - crash: lima
+  - predict: A second machine fails. Ben asks for the balance. What does he get?
+    choices: {a: 100, b: 150, c: an error}
+    note: Many say b, for two machines hold it. Let them count how many are more than half of four.
+  - read: {by: ben, key: balance}
+    answer: c
+  - say: An error, though two healthy machines hold 150. Two are not more than half of four.
+    claim: {all: [{replica: bern, key: balance, holds: 150}, {replica: cork, key: balance, holds: 150}, {refused: 1}]}
+    note: Ask how many copies survive two losses. The usual answer is four. It takes five, so that three are left.
+  - set: {read: one}
+  - read: {by: ben, key: balance}
+  - say: How many copies a client waits for is its level. At level ONE, Ben gets 150.
+    claim: {read: last, returns: 150}
+  - write: {by: ann, key: balance, value: 160, level: all}
+  - say: A write at level ALL fails. Of three machines that are each up 90 % of the time, all are up 73 %, and one at least 99.9 %.
+    claim: {refused: 2}
+  - restart: lima
+  - restart: rome
+  - repair: all
+  - until: converged
+  - set: {write: one}
+  - predict: All four are back. Ann will write 175 at level ONE. How many copies lack it when she is told OK?
+    choices: {a: none, b: one, c: three}
+    note: Many expect that more copies make fresher data. At level ONE it is the other way round.
+  - write: {by: ann, key: balance, value: 175}
+  - judge:
+      a: converged
+      b: {replica: cork, key: balance, holds: 175}
+      c: {all: [{write: last, outcome: ok}, {replica: lima, key: balance, lacks: 175}, {replica: rome, key: balance, lacks: 175}]}
+    answer: c
+  - say: Right after the OK three of four copies lack it. Of three copies it would be two.
+    claim: {all: [{replica: bern, key: balance, holds: 175}, {replica: cork, key: balance, holds: 150}]}
+
+expect: [{refused: 2}]

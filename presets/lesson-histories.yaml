@@ -1,0 +1,96 @@
+# yaml-language-server: $schema=../assets/preset.schema.json
+#
+# `laggard lesson histories`: the class judges what clients saw; the checkers behind `V` and `laggard judge` answer.
+# (Herlihy and Wing 1990; Ahamad et al. 1995.)
+
+title: Judge a history
+about: Four times you see what clients wrote and read. Is it linearizable, only causal, or neither?
+lesson:
+  minutes: 7
+  predict: the strongest consistency model that a history of reads and writes satisfies
+  terms: [history, linearizable, causal]
+  rule: Linearizable follows the clock; causal follows what one saw. Every linearizable history is also causal.
+  beyond: One good history proves nothing about a store. One bad history is enough to refute its promise.
+  goal:
+    say: Make a history that is causal, but not linearizable.
+    actions: 2
+    reached: {all: [{history: causal}, {not: {history: linearizable}}]}
+    hints:
+      - A reader who has seen nothing yet may miss a confirmed write.
+      - Write as Ann (1, w), and read as Ben (2, r) before it arrives.
+    solution: [write: {by: ann, key: x, value: 1}, read: {by: ben, key: x}]
+
+cluster: {replicas: [oslo, lima, rome]}
+network:
+  latency: 400ms
+  links: [{from: oslo, to: rome, latency: 1s}]
+clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: rome}]
+data: {x: 0, "y": 0, z: 0, post: none, reply: none}
+
+script:
+  - say: A history is what all clients asked and were told. Linearizable means that one copy could have given these answers, at these times.
+    claim: {replica: oslo, key: x, holds: 0}
+  - say: Causal is weaker. No client may see a write without the writes that its writer had made or seen. Clocks do not count.
+    claim: {replica: lima, key: x, holds: 0}
+  - write: {by: ann, key: x, value: 1, level: all}
+  - pause: 200ms
+  - read: {by: ben, key: x}
+    claim: {read: last, returns: 0}
+  - until: {write: last, outcome: ok}
+  - pause: 200ms
+  - read: {by: cleo, key: x}
+    claim: {read: last, returns: 1}
+  - predict: Ann writes x = 1. Before her OK, Ben reads 0. After it, Cleo reads 1. Which is the strongest model that fits?
+    choices: {a: linearizable, b: causal, c: neither}
+    note: Many say b, for Ben read after Ann began. Ask at which moment her write took effect.
+  - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
+    answer: a
+  - say: Linearizable. A write takes effect at some moment between its request and its OK. Here that was after Ben's read.
+    claim: {history: linearizable}
+  - pause: 400ms
+  - write: {by: ann, key: x, value: 2}
+  - pause: 200ms
+  - read: {by: ben, key: x}
+    claim: {read: last, returns: 1}
+  - predict: Next, Ann writes 2 and is told OK. After that, Ben reads 1. Which is the strongest model now?
+    choices: {a: linearizable, b: causal, c: neither}
+    note: Some say c, for the read is stale. Ask what Ben had seen of the 2.
+  - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
+    answer: b
+  - say: Causal. One copy would have answered 2. But Ben has seen nothing that depends on the 2, so he may miss it.
+    claim: {all: [{history: causal}, {not: {history: linearizable}}]}
+  - until: converged
+  - write: {by: ann, key: "y", value: 1}
+  - write: {by: ben, key: z, value: 1}
+  - pause: 200ms
+  - read: {by: ann, key: z}
+    claim: {read: last, returns: 0}
+  - read: {by: ben, key: "y"}
+    claim: {read: last, returns: 0}
+  - predict: Ann writes y = 1, and then reads z = 0. Meanwhile Ben writes z = 1, and then reads y = 0. Which model now?
+    choices: {a: linearizable, b: causal, c: neither}
+    note: Many say c, for no single order explains both. Causal does not ask for a single order.
+  - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
+    answer: b
+  - say: Still causal. The two writes are concurrent, so each client may see them in an order of its own.
+    claim: {all: [{history: causal}, {not: {history: sequential}}]}
+  - until: converged
+  - write: {by: ann, key: post, value: lost my cat}
+  - pause: 450ms
+  - read: {by: ben, key: post}
+    claim: {read: last, returns: lost my cat}
+  - write: {by: ben, key: reply, value: how sad}
+  - pause: 450ms
+  - read: {by: cleo, key: reply}
+    claim: {read: last, returns: how sad}
+  - read: {by: cleo, key: post}
+    claim: {read: last, returns: none}
+  - predict: Ann posts "lost my cat". Ben reads it and replies. Cleo reads his reply, and then finds no post. Which model now?
+    choices: {a: linearizable, b: causal, c: neither}
+    note: Many say b, for it is only one more stale read. Ask what Cleo had seen before it.
+  - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
+    answer: c
+  - say: Neither. Cleo saw the reply without the post that its writer had seen. `laggard judge` checks the histories of real stores.
+    claim: {not: {history: causal}}
+
+expect: [converged]

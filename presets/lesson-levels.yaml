@@ -1,0 +1,80 @@
+# yaml-language-server: $schema=../assets/preset.schema.json
+#
+# `laggard lesson levels`: the weakest level that is good enough for likes, a cart and a balance, and its price.
+
+title: Choose a level
+about: A shop keeps likes, a cart and a balance. Which level does each need, and what does that level cost?
+lesson:
+  minutes: 6
+  predict: which level is good enough for a kind of data, and its price in time, errors or stale reads
+  terms: [CRDT]
+  rule: Choose the weakest level whose price you can pay. ONE costs stale reads. QUORUM costs time, and errors on the smaller side of a partition.
+  beyond: No level makes "read, change, write" safe. A balance also needs a write that fails if the value has changed.
+  goal:
+    say: Pay the price of QUORUM. Let Zoe's like end in an error.
+    by: zoe
+    actions: 3
+    reached: {write: last, by: zoe, outcome: error}
+    hints:
+      - At ONE Perth needs no other replica. At QUORUM it does.
+      - Turn writes to QUORUM (o), cut Perth off (p), add a like (w), and let time run (Space).
+    solution: [set: {write: quorum}, isolate: perth, increment: {by: zoe, key: likes}]
+
+key: likes
+cluster:
+  replicas: [oslo, bonn, perth]
+  replication: {leaderless: {write: one, read: one, timeout: 1s, anti_entropy: {every: 1s}}}
+network:
+  latency: 40ms
+  links: [{between: [oslo, perth], latency: 140ms}, {between: [bonn, perth], latency: 140ms}]
+clients: [{name: ann, at: oslo}, {name: zoe, at: perth}]
+data: {likes: {counter: 10}, cart: {set: [book]}, balance: 100}
+
+script:
+  - say: "The likes are a CRDT: a counter whose replicas merge their counts. The shop reads and writes them at ONE."
+    claim: {replica: oslo, key: likes, holds: 10}
+  - predict: During a partition Ann and Zoe each add a like and look at the count. Then it ends. What is the price of ONE?
+    choices: {a: a lost like, b: an error, c: an old count}
+    note: Many say a, after the lesson on two writes at once. A counter does not choose between writes; it adds them.
+  - isolate: perth
+  - increment: {by: ann, key: likes}
+  - increment: {by: zoe, key: likes}
+  - pause: 500ms
+  - read: {by: ann, key: likes}
+  - read: {by: zoe, key: likes}
+  - heal: all
+  - until: converged
+  - judge: {a: {not: {replica: oslo, key: likes, holds: 12}}, b: {available: {at_most: 99%}}, c: {stale_reads: {at_least: 1}}}
+    answer: c
+  - say: An old count. Both read 11, and now every replica holds 12. For likes that is cheap, so ONE is right.
+    claim: {all: [{read: last, returns: 11}, {replica: perth, key: likes, holds: 12}, {lost_writes: 0}]}
+  - isolate: perth
+  - predict: The cart is a set that merges. It must take Zoe's item even while Perth is cut off. Which level can she use?
+    choices: {a: only ONE, b: ONE or QUORUM, c: any level}
+    note: Some want QUORUM, for a cart is money. Ask what Zoe does when the shop refuses her item.
+  - add: {by: zoe, key: cart, value: pen, level: quorum}
+  - add: {by: zoe, key: cart, value: pen, level: all}
+  - add: {by: zoe, key: cart, value: pen}
+  - judge: {a: {all: [{timed_out: 2}, {write: last, outcome: ok}]}, b: {timed_out: 1}, c: {timed_out: 0}}
+    answer: a
+  - say: "Only ONE: QUORUM and ALL ended in a timeout. The price: Oslo shows the cart without the pen until the partition ends."
+    claim: {all: [{replica: perth, key: cart, holds: [book, pen]}, {replica: oslo, key: cart, holds: book}]}
+  - heal: all
+  - until: converged
+  - predict: A read of the balance must never miss a confirmed write. Which is the cheapest level for both that ensures it?
+    choices: {a: ONE, b: QUORUM, c: ALL}
+    note: Some say c. It works too, but then one failed machine stops everything.
+  - write: {by: ann, key: balance, value: 80}
+  - read: {by: zoe, key: balance}
+  - set: {write: quorum, read: quorum}
+  - write: {by: ann, key: balance, value: 60}
+  - until: {write: last, by: ann, took: 80ms}
+  - read: {by: zoe, key: balance}
+  - judge: {a: {stale_reads: 2}, b: {read: last, stale: false}}
+    answer: b
+  - say: QUORUM. At ONE Zoe missed Ann's confirmed 80. At QUORUM she read the next balance, 60.
+    claim: {all: [{stale_reads: 3}, {read: last, returns: 60}]}
+  - say: "The price: Ann waited 80 ms for her write, and Zoe 280 ms for her read. During a partition Perth would answer nothing."
+    claim: {all: [{write: last, took: {at_least: 80ms, at_most: 80ms}}, {read: last, took: {at_least: 280ms, at_most: 280ms}}]}
+
+expect: [converged, {timed_out: 2}]

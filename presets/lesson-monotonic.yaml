@@ -1,0 +1,58 @@
+# yaml-language-server: $schema=../assets/preset.schema.json
+#
+# `laggard lesson monotonic`: a reader who writes nothing sees time go back (Terry et al. 1994).
+
+title: Monotonic reads
+about: Ben follows a match and reloads the score. He writes nothing. What can go wrong for him?
+lesson:
+  minutes: 3
+  predict: whether a reload can show an older value than before, and what prevents that
+  terms: [monotonic reads]
+  rule: With monotonic reads, a session never sees time go back. Read-your-writes does not promise that.
+  beyond: The value may still be old. It is only no older than what this session has seen.
+  goal:
+    say: Let Ben see a goal, and then the score from before it.
+    actions: 3
+    reached: {violated: monotonic_reads, by: ben}
+    hints:
+      - Ben must ask a replica that has the goal, and then one that lacks it.
+      - Write (w), run (Space) until only near has it, and pause. Read at near (2, r), then as Ben at far (3, r).
+    solution: [write: {by: ann, key: goals, value: 1}, pause: 200ms, read: {by: ben, key: goals}, read: {by: ben, at: far, key: goals}]
+
+cluster:
+  replicas: [stadium, near, far]
+  replication: {leaderless: {timeout: 5s}}
+network:
+  latency: 100ms
+  links: [{between: [stadium, far], latency: 3s}]
+clients: [{name: ann, at: stadium}, {name: ben, at: near, guarantees: [read_your_writes], by: token, when_unable: wait}]
+data: {goals: 0}
+
+script:
+  - say: Ann reports a match from the stadium. Ben only reads, and the store promises him read-your-writes.
+    claim: {replica: stadium, key: goals, holds: 0}
+  - write: {by: ann, key: goals, value: 1}
+  - pause: 200ms
+  - read: {by: ben, key: goals}
+  - predict: Ann reports a goal, and Ben reads 1. He reloads, and a replica far away answers. What does he see?
+    choices: {a: 0, b: 1, c: an error}
+    note: Many say b, because of the promise. Ask what Ben has written.
+  - read: {by: ben, at: far, key: goals}
+    answer: a
+  - say: "0: the goal is gone again. Read-your-writes does not help, for Ben wrote nothing. What breaks is called monotonic reads."
+    claim: {violated: monotonic_reads, by: ben}
+  - until: converged
+  - set: {client: ben, guarantees: [monotonic_reads], by: token, when_unable: wait}
+  - write: {by: ann, key: goals, value: 2}
+  - read: {by: ben, key: goals}
+  - say: Now his token says what he has seen. Ann reports a second goal, and Ben still reads 1. That is stale, but no step back.
+    claim: {all: [{read: last, returns: 1}, {read: last, stale: true}]}
+  - pause: 200ms
+  - read: {by: ben, key: goals}
+  - say: A moment later he reads 2. The far replica still holds 1.
+    claim: {all: [{read: last, returns: 2}, {replica: far, key: goals, holds: 1}]}
+  - read: {by: ben, at: far, key: goals}
+  - say: He asks the far replica again. It waits until it has the second goal, and answers 2.
+    claim: {all: [{read: last, returns: 2}, {read: last, took: 2s}]}
+
+expect: [converged]

@@ -1,0 +1,48 @@
+# yaml-language-server: $schema=../assets/preset.schema.json
+#
+# `laggard lesson redis`: the machine fails that has just said OK.
+# (redis.io, "High availability with Redis Sentinel": what the isolated primary accepted is lost for ever.)
+
+title: "The real ones: Redis"
+about: The primary says OK and fails, and a replica takes over. Where is the write?
+lesson:
+  minutes: 3
+  predict: where a write is that a Redis primary has confirmed, when that primary fails
+  terms: [primary, monitor, failover]
+  rule: In Redis, OK means only that the primary has the write. What it had not sent on is gone after a failover.
+  goal:
+    say: Lose an order that Redis has confirmed.
+    actions: 3
+    reached: {lost_writes: {at_least: 1}}
+    hints:
+      - Who has the order right after the OK?
+      - Cut off redis1 (1, p) and order there (w). Let time run (Space) until there is a new primary, and heal the partition (P).
+    solution: [isolate: redis1, write: {key: order, value: tea}, until: {primary: redis2}, heal: all]
+
+system: redis
+cluster:
+  replicas: [redis1, redis2, redis3]
+  replication: {primary: {priorities: {redis2: 50}, failover: {after: 3s}}}
+network: {latency: 50ms}
+clients: [{name: ann, at: redis1}, {name: ben, at: redis2}]
+data: {order: none}
+
+script:
+  - say: Redis has one primary, which takes all writes and sends them on. Monitors (Redis Sentinel) watch it and replace it if it fails.
+    claim: {all: [{primary: redis1}, {replica: redis1, key: order, holds: none}]}
+  - predict: The primary loses its network, tells Ann OK for tea, and fails. What does Ben read at the new primary?
+    choices: {a: tea, b: none, c: an error}
+    note: "Most say a: that is what the replica is for. Ask whom the primary asks before it says OK."
+  - isolate: redis1
+  - write: {by: ann, key: order, value: tea}
+    claim: {all: [{replica: redis1, key: order, holds: tea}, {replica: redis2, key: order, holds: none}]}
+  - crash: redis1
+  - until: {primary: redis2}
+  - read: {by: ben, key: order}
+    answer: b
+  - say: No order. By default OK means that the primary has it, and that machine is gone.
+    claim: {read: last, returns: none}
+  - say: "The monitors waited three seconds (30 by default), and then promoted redis2: a failover. It never received the tea."
+    claim: {primary: redis2}
+
+expect: [{lost_writes: 1}]

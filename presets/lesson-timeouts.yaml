@@ -1,0 +1,66 @@
+# yaml-language-server: $schema=../assets/preset.schema.json
+#
+# `laggard lesson timeouts`: quorums promise nothing about a write that is not confirmed.
+
+title: Writes without an OK
+about: One write ends in an error, another is still on its way. What do reads at QUORUM return?
+lesson:
+  minutes: 4
+  predict: what an error says about a write, and whether a read at QUORUM can go back
+  terms: [timeout, unconfirmed]
+  rule: An error does not undo a write. Until a write is confirmed, one read may return it and the next may not.
+  beyond: A store closes the second gap if each read copies its value to a quorum before it answers.
+  goal:
+    say: Let a write fail, and let every replica have it in the end.
+    actions: 3
+    reached: {all: [{write: last, outcome: error}, converged, {replica: ams, key: balance, lacks: 100}, {available: {at_most: 0%}}]}
+    hints:
+      - Which replica could take a write, and not hear a second confirmation?
+      - Cut off New York (3, p), write there (w), let time run (Space) until the error, and heal the partition (P).
+    solution: [isolate: nyc, write: {by: carol, key: balance, value: 200}, pause: 1500ms, heal: all]
+
+cluster:
+  replicas: [ams, lon, nyc]
+  replication: {leaderless: {write: quorum, read: quorum, timeout: 1s, anti_entropy: {every: 1s}}}
+network:
+  latency: 100ms
+  links: [{between: [lon, nyc], latency: 50ms}]
+clients: [{name: alice, at: ams}, {name: bob, at: lon}, {name: carol, at: nyc}]
+data: {balance: 100, price: 10}
+
+script:
+  - isolate: nyc
+  - write: {by: carol, key: balance, value: 200}
+  - pause: 1500ms
+  - say: "A partition cuts New York off. Carol writes 200 there, at QUORUM. No second replica confirms it in time: a timeout."
+    claim: {all: [{timed_out: 1}, {replica: nyc, key: balance, holds: 200}, {replica: ams, key: balance, holds: 100}]}
+  - predict: The partition will end, and the replicas will compare what they hold. What does Alice read then?
+    choices: {a: 100, b: 200}
+    note: "Most say a: what failed is rolled back, as in the databases that they know. Ask who would do that here."
+  - heal: all
+  - until: converged
+  - read: {by: alice, key: balance}
+    answer: b
+  - say: The 200 that ended in an error. That means that it was not confirmed. It does not mean that it was undone.
+    claim: {read: last, returns: 200}
+  - set: {anti_entropy: off}
+  - pause: 500ms
+  - predict: Alice's new price, 12, is not confirmed yet. Carol reads it at QUORUM. Can Bob, after her, read the old 10 at QUORUM?
+    choices: {a: "yes", b: "no"}
+    note: Most say b, for two quorums always share a replica. Ask whether that replica must have the write.
+  - set: {latency_percent: 400}
+  - write: {by: alice, key: price, value: 12}
+  - set: {latency_percent: 100}
+  - read: {by: carol, at: ams, key: price}
+    claim: {read: last, returns: 12}
+  - read: {by: bob, key: price}
+  - judge: {a: {read: last, returns: 10}, b: {read: last, returns: 12}}
+    answer: a
+  - say: Yes. Only Amsterdam has 12. Carol's two replicas included it, and Bob's two did not.
+    claim: {all: [{read: last, returns: 10}, {replica: lon, key: price, holds: 10}, {replica: nyc, key: price, holds: 10}]}
+  - until: {write: last, by: alice, outcome: ok}
+  - read: {by: bob, key: price}
+  - say: Now Alice is told OK, and Bob reads 12. R + W > N protects a write only from its OK on.
+    claim: {read: last, returns: 12}
+
+expect: [converged, {stale_reads: 0}, {lost_writes: 0}]
