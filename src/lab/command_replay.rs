@@ -164,7 +164,7 @@ impl CommandReplay {
         let has_come = |run: &Timeline| match wait {
             ScriptWait::Answer(client) => !run.simulation().is_waiting(*client),
             ScriptWait::Pause(_) => false,
-            ScriptWait::Until(condition, _) => run.ledger().meets(condition, run.simulation()),
+            ScriptWait::Until(condition, _) => run.meets(condition),
         };
         while self.run.position().at < deadline && !has_come(&self.run) {
             *steps = steps.checked_sub(1).ok_or(ReplayDelay::OutOfSteps)?;

@@ -71,7 +71,9 @@ pub(super) use overlay::{ListKind, Overlay};
 pub(super) use partition_editor::PartitionEditor;
 pub(super) use prompt::{Prompt, PromptKind};
 pub(super) use prompt_parser::parse_condition;
-pub(super) use question_panel::{QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice};
+pub(super) use question_panel::{
+    ChoiceKind, QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
+};
 pub(super) use selection::{RequestTarget, Selection};
 pub(super) use session_editor::{badges, change_session, session_entries};
 pub(super) use status_area::{StatusArea, StatusLine};

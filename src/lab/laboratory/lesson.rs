@@ -305,7 +305,8 @@ impl Laboratory {
             (ScriptAdvance::Sentence, RunTarget::Time(_) | RunTarget::Condition { .. })
                 if self.scenario.lesson.is_some() =>
             {
-                let end = target.reached_at(&self.timeline).unwrap_or(limit);
+                let is_known = matches!(target, RunTarget::Time(_));
+                let end = if is_known { limit } else { target.reached_at(&self.timeline).unwrap_or(limit) };
                 let is_long = self.speed.wall_duration(end.since(now)) > LONG_LESSON_WAIT;
                 is_long.then(|| SimTime(end.0.saturating_sub(LEAD_IN.0))).filter(|time| *time > now)
             }

@@ -120,7 +120,7 @@ impl Ui {
         match &snapshot.script.said {
             Some(LessonPrompt::Question { question, choices }) if is_new => {
                 self.class.ask(question, choices);
-                self.question.open(step);
+                self.question.open(step, &snapshot.scenario.script);
                 self.overlay = Overlay::Question;
             }
             Some(LessonPrompt::Question { .. }) => {}

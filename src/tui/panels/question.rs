@@ -6,7 +6,7 @@ use crate::{
     classroom::participants::ClassQuestion,
     scenario::PredictionChoice,
     terminal::paint::{ColourRole, Line, Painter, Rect, Span, bold, cells, wrap},
-    tui::ui::{Overlay, QuestionPhase, Ui, Votes, correct_choice},
+    tui::ui::{ChoiceKind, Overlay, QuestionPhase, Ui, Votes, correct_choice},
 };
 
 struct QuestionPanel {
@@ -113,7 +113,9 @@ fn choice_line(
         None if is_marked && is_open => (selected, paint.style(ColourRole::Selected)),
         None => (if is_marked { selected } else { " " }, paint.theme.value(&choice.text)),
     };
-    let shape = if PredictionChoice::FAILURES.contains(&&*choice.text) {
+    let shape = if ui.question.choices == ChoiceKind::Statements {
+        " "
+    } else if PredictionChoice::FAILURES.contains(&&*choice.text) {
         paint.glyphs.anomaly
     } else {
         paint.shape(&choice.text)

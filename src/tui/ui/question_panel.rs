@@ -6,7 +6,7 @@ use std::{mem, sync::Arc};
 use crate::{
     classroom::participants::{AnswerState, ClassQuestion, ClassState},
     lab::Snapshot,
-    scenario::PredictionChoice,
+    scenario::{PredictionChoice, ScriptStep, StepAction},
     sentences::Refusal,
     tui::registry::{self, Action, ActionGroup},
 };
@@ -20,6 +20,7 @@ pub(crate) struct QuestionPanel {
     /// The script step that follows the question.
     pub(crate) step: Option<usize>,
     pub(crate) marked: Option<u8>,
+    pub(crate) choices: ChoiceKind,
     /// Votes by a show of hands. Votes by phone are in [`ClassState`].
     pub(crate) hands: Votes,
     /// True while the user types a number for the marked answer.
@@ -41,6 +42,15 @@ pub(crate) enum QuestionPhase {
     Closed,
 }
 
+/// Values have the signs that they have on the cards.
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ChoiceKind {
+    #[default]
+    Values,
+    /// A `judge` step answers the question.
+    Statements,
+}
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct QuestionResult {
     pub(crate) step: usize,
@@ -53,9 +63,14 @@ pub(crate) struct QuestionResult {
 }
 
 impl QuestionPanel {
-    pub(crate) fn open(&mut self, step: usize) {
+    /// `step` is the step of the script after the question.
+    pub(crate) fn open(&mut self, step: usize, script: &[ScriptStep]) {
+        let mut steps =
+            script.iter().skip(step).take_while(|step| !matches!(step.action, StepAction::Predict { .. }));
+        let is_judged = steps.any(|step| matches!(step.action, StepAction::Judge { .. }));
+        let choices = if is_judged { ChoiceKind::Statements } else { ChoiceKind::Values };
         let results = mem::take(&mut self.results);
-        *self = Self { phase: QuestionPhase::Open, step: Some(step), results, ..Self::default() };
+        *self = Self { phase: QuestionPhase::Open, step: Some(step), choices, results, ..Self::default() };
     }
 
     pub(crate) fn is_open(&self) -> bool {
