@@ -38,7 +38,7 @@ fn write(at: u16, value: &str) -> Command {
 }
 
 fn read(at: u16, level: Option<ConsistencyLevel>, returns: &str) -> StepAction {
-    StepAction::Read {
+    StepAction::Request {
         command: submit(at, KeyOperation::Read, level),
         returns: Some(vec![Value::text(returns)]),
     }

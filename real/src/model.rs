@@ -16,7 +16,7 @@ use crate::record::{RecordedOutcome, RunRecord, ServerEvent, ServerEventKind, la
 
 pub fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
     let submits = |(place, step): (usize, &ScriptStep)| match &step.action {
-        StepAction::Do(Command::Submit(_)) | StepAction::Read { .. } => Some(place),
+        StepAction::Do(Command::Submit(_)) | StepAction::Request { .. } => Some(place),
         _ => None,
     };
     let mut asks = scenario.script.iter().enumerate().filter_map(submits);

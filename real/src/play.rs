@@ -119,10 +119,10 @@ impl PresetPlayer<'_> {
         }
         match &step.action {
             StepAction::Do(Command::Submit(ask)) => self.submit(index, ask, IMMEDIATE)?,
-            StepAction::Read { command: Command::Submit(ask), .. } => {
+            StepAction::Request { command: Command::Submit(ask), .. } => {
                 self.submit(index, ask, Duration::MAX)?;
             }
-            StepAction::Do(command) | StepAction::Read { command, .. } => self.execute(command)?,
+            StepAction::Do(command) | StepAction::Request { command, .. } => self.execute(command)?,
             StepAction::Say(_)
             | StepAction::Predict { .. }
             | StepAction::Judge { .. }

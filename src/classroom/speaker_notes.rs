@@ -83,7 +83,7 @@ impl SpeakerPrompt {
 fn find_answer(after: &[ScriptStep], choices: &[PredictionChoice]) -> Option<PredictionChoice> {
     let mut until_next = after.iter().take_while(|step| !matches!(step.action, StepAction::Predict { .. }));
     let returned = until_next.find_map(|step| match &step.action {
-        StepAction::Read { returns: Some(values), .. } => Some(PredictionChoice::describe(values)),
+        StepAction::Request { returns: Some(values), .. } => Some(PredictionChoice::describe(values)),
         StepAction::Judge { answer, .. } => Some(answer.to_string()),
         _ => None,
     })?;

@@ -54,7 +54,7 @@ impl TimedCommand {
         let mut since = previous.map_or(SimTime::ZERO, |previous| previous.at.at);
         // A command of the user may have come in the middle of the waits.
         if previous.is_none_or(|previous| before.is_some_and(|step| has_given(step, previous))) {
-            let is_read = before.is_some_and(|step| matches!(step.action, StepAction::Read { .. }));
+            let is_read = before.is_some_and(|step| matches!(step.action, StepAction::Request { .. }));
             let read = previous.filter(|_| is_read).and_then(|read| line.history().operation(read.op));
             if let Some(read) = read
                 && let Some(returned) = read.returned.filter(|returned| returned.at.step <= logged.at.step)
@@ -81,7 +81,7 @@ impl TimedCommand {
 }
 
 fn has_given(step: &ScriptStep, logged: &LoggedCommand) -> bool {
-    let (StepAction::Do(command) | StepAction::Read { command, .. }) = &step.action else { return false };
+    let (StepAction::Do(command) | StepAction::Request { command, .. }) = &step.action else { return false };
     logged.cause == CommandSource::Script(step.line) && *command == logged.command
 }
 

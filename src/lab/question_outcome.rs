@@ -24,7 +24,9 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
         return judged.map(|(_, choice)| AnswerState::Known(choice.clone()));
     }
     let reads = steps.filter_map(|(index, step)| match &step.action {
-        StepAction::Read { command: Command::Submit(read), returns } => Some((index, read, returns.as_ref())),
+        StepAction::Request { command: Command::Submit(read), returns } => {
+            Some((index, read, returns.as_ref()))
+        }
         _ => None,
     });
     // An operation with an expected answer belongs to the question, else a read that follows at once.

@@ -215,7 +215,7 @@ impl ScriptRunner {
     fn performed(&self, logged: &LoggedCommand) -> Option<usize> {
         let CommandSource::Script(line) = logged.cause else { return None };
         let gave_it = |step: &ScriptStep| match &step.action {
-            StepAction::Do(command) | StepAction::Read { command, .. } => {
+            StepAction::Do(command) | StepAction::Request { command, .. } => {
                 step.line == line && *command == logged.command
             }
             _ => false,
@@ -338,7 +338,7 @@ fn judged_choice(step: &ScriptStep, timeline: &Timeline) -> Option<Arc<str>> {
 fn verdicts(step: &ScriptStep, timeline: &Timeline) -> Vec<(String, Verdict)> {
     let judge = |condition: &Condition| timeline.judge(condition);
     let mut verdicts = Vec::new();
-    if let StepAction::Read { returns: Some(values), .. } = &step.action {
+    if let StepAction::Request { returns: Some(values), .. } = &step.action {
         let (expected, right) = (PredictionChoice::describe(values), matching_choices(step, timeline));
         let verdict = match right.first() {
             None => judge(&Condition::LastRead(ReadCondition::Returns(values.clone()))),
@@ -368,7 +368,7 @@ fn matching_choices(step: &ScriptStep, timeline: &Timeline) -> &'static [&'stati
 
 fn perform(step: &ScriptStep, timeline: &mut Timeline) -> Result<(), String> {
     match &step.action {
-        StepAction::Do(command) | StepAction::Read { command, .. } => timeline
+        StepAction::Do(command) | StepAction::Request { command, .. } => timeline
             .apply(command.clone(), CommandSource::Script(step.line))
             .map_err(|refused| refused.to_string()),
         StepAction::Compare(change) => timeline.simulation().scenario().with_changes(&change.set).map(drop),
@@ -379,7 +379,7 @@ fn perform(step: &ScriptStep, timeline: &mut Timeline) -> Result<(), String> {
 /// The end of a step that performed its action at `since`.
 fn awaited_after(step: &ScriptStep, since: SimTime) -> Option<RunTarget> {
     match &step.action {
-        StepAction::Read { .. } => Some(RunTarget::Answer { client: submitted(step)?.client, since }),
+        StepAction::Request { .. } => Some(RunTarget::Answer { client: submitted(step)?.client, since }),
         StepAction::Until(condition, limit) => {
             Some(RunTarget::Condition { condition: condition.clone(), deadline: since + *limit })
         }

@@ -325,7 +325,7 @@ impl Snapshot {
     /// The replica that holds the answer to the question: the next read asks it alone.
     pub fn hidden_replica(&self) -> Option<NodeId> {
         let next = self.scenario.script.get(self.script.next).filter(|_| self.has_question())?;
-        let StepAction::Read { command: Command::Submit(read), .. } = &next.action else { return None };
+        let StepAction::Request { command: Command::Submit(read), .. } = &next.action else { return None };
         let client = self.scenario.client(read.client)?;
         let settings = &self.view.settings;
         let level = read.level.or(client.read_level).unwrap_or(settings.read_level);

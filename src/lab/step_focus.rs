@@ -37,7 +37,7 @@ impl StepFocus {
         let after = || script[step..].iter().find_map(|other| request(scenario, other));
         let (mut awaited, mut comparison) = (None, None);
         let (key, endpoints) = match &this.action {
-            StepAction::Do(_) | StepAction::Read { .. } => request(scenario, this).unzip(),
+            StepAction::Do(_) | StepAction::Request { .. } => request(scenario, this).unzip(),
             StepAction::Predict { .. } if judges(script.get(step + 1)).is_some() => before().unzip(),
             StepAction::Predict { .. } => after().or_else(before).unzip(),
             StepAction::Say(_) => (before().or_else(after).map(|(key, _)| key), None),
@@ -107,7 +107,7 @@ pub(super) fn is_prompt(step: &ScriptStep) -> bool {
 pub(super) fn submitted(step: &ScriptStep) -> Option<&ClientOperation> {
     match &step.action {
         StepAction::Do(Command::Submit(operation))
-        | StepAction::Read { command: Command::Submit(operation), .. } => Some(operation),
+        | StepAction::Request { command: Command::Submit(operation), .. } => Some(operation),
         _ => None,
     }
 }

@@ -94,7 +94,7 @@ enum SchemaSegment {
 
 impl SettingLocation {
     /// The nearest place of a setting or synonym below a part of the schema. Of several that are equally near: the one in
-    /// the `set` of a step, or else the only one whose map `is_written` in the file.
+    /// a step or in its `set`, or else the only one whose map `is_written` in the file.
     pub(super) fn of(
         written: &str,
         (below, root): (&Json, &Json),
@@ -103,7 +103,10 @@ impl SettingLocation {
         let home = |name: &str| {
             let paths = find_paths(name, below, root).into_iter();
             let mut found: Vec<Self> = paths.map(|path| Self { path, name: name.to_owned() }).collect();
-            let set = found.iter().position(|home| home.path == [SchemaSegment::Key("set".to_owned())]);
+            let key = |name: &str| SchemaSegment::Key(name.to_owned());
+            let is_in_step =
+                |home: &Self| home.path == [key("set")] || home.path == [key("script"), SchemaSegment::Item];
+            let set = found.iter().position(is_in_step);
             if set.is_none() && found.len() > 1 {
                 found.retain(&is_written);
             }

@@ -120,7 +120,7 @@ pub enum StepAction {
     /// Gives a command.
     Do(Command),
     /// Submits a read or a write and waits for its end, which must match the choice `returns` if that is set.
-    Read { command: Command, returns: Option<Vec<Value>> },
+    Request { command: Command, returns: Option<Vec<Value>> },
     /// Shown to everybody.
     Say(Arc<str>),
     /// Asks the audience.

@@ -21,7 +21,7 @@ use super::text::{guarantee_text, join_or_nothing};
 pub fn step_text(step: &ScriptStep, focus: KeyId, names: &DisplayNames) -> String {
     let condition = |condition| condition_text(condition, focus, names);
     let action = match &step.action {
-        StepAction::Do(command) | StepAction::Read { command, .. } => command.name().to_owned(),
+        StepAction::Do(command) | StepAction::Request { command, .. } => command.name().to_owned(),
         StepAction::Say(_) => "say".to_owned(),
         StepAction::Predict { .. } => "ask".to_owned(),
         StepAction::Judge { .. } => "judge".to_owned(),

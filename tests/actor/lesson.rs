@@ -20,7 +20,7 @@ use crate::stage::{Stage, X, all_held, ask, ms, read, scripted, wall_ms, write};
 const CONVERGED: Condition = Condition::Converged { within: None };
 
 fn reads(at: u16, level: Option<ConsistencyLevel>, returns: &str) -> StepAction {
-    StepAction::Read {
+    StepAction::Request {
         command: ask(at, KeyOperation::Read, level),
         returns: Some(vec![Value::text(returns)]),
     }

@@ -30,7 +30,7 @@ fn run(yaml: &str) -> (Vec<Fact>, Timeline) {
     let mut timeline = Timeline::new(Arc::new(scenario.clone()), seed);
     for step in &scenario.script {
         match &step.action {
-            StepAction::Do(command) | StepAction::Read { command, .. } => {
+            StepAction::Do(command) | StepAction::Request { command, .. } => {
                 timeline.apply(command.clone(), CommandSource::Program).expect("accepted");
             }
             StepAction::Pause(span) => {

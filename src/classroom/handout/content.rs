@@ -278,7 +278,7 @@ impl HandoutContent {
         let (answer, answer_step, event) = match found {
             Some((AnswerState::Known(answer), step, at)) => {
                 // No single event shows what a `judge` step has found.
-                let is_read = matches!(self.scenario().script[step].action, StepAction::Read { .. });
+                let is_read = matches!(self.scenario().script[step].action, StepAction::Request { .. });
                 (
                     Some(answer),
                     step,

@@ -30,7 +30,7 @@ impl Laboratory {
         let (sentence, earlier) = self.performed_steps.get(..self.steps_before_playhead)?.split_last()?;
         let recent = || earlier.iter().rev().take_while(|performed| !is_prompt(step(performed)));
         let is_answer =
-            |it: &&PerformedStep| matches!(step(it).action, StepAction::Read { returns: Some(_), .. });
+            |it: &&PerformedStep| matches!(step(it).action, StepAction::Request { returns: Some(_), .. });
         let Some(answer) = recent().find(is_answer) else {
             let mut claims =
                 recent().chain([sentence]).filter_map(|performed| step(performed).claim.as_ref());

@@ -161,7 +161,7 @@ impl PresetResolver<'_> {
                     // The next step of a saved session has its own moment, perhaps before the answer.
                     StepAction::Do(command)
                 } else {
-                    StepAction::Read { command, returns }
+                    StepAction::Request { command, returns }
                 }
             }
             StepConfig { judge: Some(conditions), answer, .. } => {
@@ -189,7 +189,7 @@ impl PresetResolver<'_> {
             }
             step => match self.command(step, state, at) {
                 Some(command) => match &step.answer {
-                    Some(letter) => StepAction::Read {
+                    Some(letter) => StepAction::Request {
                         command,
                         returns: self.write_answer(letter, state, &at.key("answer")),
                     },

@@ -174,7 +174,7 @@ fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
             assert_eq!(result.step, asked.script.next, "{name}");
             let is_covered = asked.hidden_replica().is_some() || *result.answer == *PredictionChoice::ERROR;
             match &asked.scenario.script[asked.script.next].action {
-                StepAction::Read { returns: Some(_), .. } => assert!(is_covered, "{text}"),
+                StepAction::Request { returns: Some(_), .. } => assert!(is_covered, "{text}"),
                 StepAction::Judge { choices, .. } => {
                     assert!(matches!(choices[0].1, Condition::History(_)), "{text}")
                 }
@@ -183,7 +183,8 @@ fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
             let Some(LessonPrompt::Question { choices, .. }) = &asked.script.said else { unreachable!() };
             letters[choices.iter().position(|choice| choice.text == result.answer).expect("a choice")] += 1;
             let mut rest = asked.scenario.script[asked.script.next..stage.snapshot().script.next].iter();
-            let by_a_read = rest.any(|step| matches!(step.action, StepAction::Read { returns: Some(_), .. }));
+            let by_a_read =
+                rest.any(|step| matches!(step.action, StepAction::Request { returns: Some(_), .. }));
             about_a_stale_read +=
                 usize::from(by_a_read && stage.snapshot().tally.stale_reads > asked.tally.stale_reads);
             questions += 1;

@@ -55,11 +55,12 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
             let snapshot = stage.snapshot();
             let steps =
                 || snapshot.scenario.script[from..snapshot.script.next].iter().map(|step| &step.action);
-            let is_answer = |action: &StepAction| matches!(action, StepAction::Read { returns: Some(_), .. });
+            let is_answer =
+                |action: &StepAction| matches!(action, StepAction::Request { returns: Some(_), .. });
             let is_told = matches!(snapshot.script.said, Some(LessonPrompt::Text(_)));
             let Some(answer) = steps().position(is_answer).filter(|_| was_asked && is_told) else { continue };
             let is_operation = |action: &&StepAction| {
-                matches!(action, StepAction::Do(Command::Submit(_)) | StepAction::Read { .. })
+                matches!(action, StepAction::Do(Command::Submit(_)) | StepAction::Request { .. })
             };
             let place = earlier + steps().take(answer).filter(is_operation).count();
             let read = snapshot.operations.operations.get(place).expect("the read");
