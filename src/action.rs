@@ -7,6 +7,7 @@ mod command;
 mod condition;
 mod level;
 mod node_fault;
+mod operation_kind;
 mod promotion;
 mod protocol;
 mod settings;
@@ -35,8 +36,9 @@ pub use condition::{
     Condition, CountRange, ExpectedOutcome, HistoryModel, OperationCondition, ReadCondition,
     ReplicaCondition, SessionGuarantee,
 };
-pub use level::{ConsistencyLevel, CountedReplicas, LevelError, OperationKind, RequiredResponses, quorum};
+pub use level::{ConsistencyLevel, CountedReplicas, LevelError, RequiredResponses, quorum};
 pub use node_fault::{NodeFault, NodeFaultInfo, NodeStatus};
+pub use operation_kind::OperationKind;
 pub use promotion::PromotionMethod;
 pub use protocol::{
     policy::{Durability, ProtocolPolicy, SettingGroup},

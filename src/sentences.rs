@@ -34,7 +34,7 @@ mod text;
 mod writes;
 
 pub use advice::{
-    Advice, AfterRecovery, PAUSED_HINTS, SCRIPT_HINT, Tip, actions_left_text, actions_used_text,
+    Advice, AfterRecovery, GOAL_MISSED, GOAL_NEEDS_TIME, PAUSED_HINTS, SCRIPT_HINT, Tip, actions_left_text,
     goal_reached_text, lost_write_text,
 };
 pub use conditions::{condition_text, step_text};

@@ -98,11 +98,12 @@ fn in_a_shell(line: &str) -> Pty {
 
 /// What the run says by itself, in the place of an answer to a key: a story that gives up, a goal, a stop of the clock, a
 /// search that ends.
-const UNASKED: [&str; 6] = [
+const UNASKED: [&str; 7] = [
     "! step ",
     "reached: ",
     "not reached in time: ",
     "stopped the clock",
+    "the clock waits this once",
     "never by itself",
     "! nothing went wrong within",
 ];

@@ -109,7 +109,7 @@ impl PresetPlayer<'_> {
             StepTiming::AtPosition(moment) => self.sleep_until(Duration::from_nanos(moment.at.0)),
             StepTiming::After(span) => self.sleep_until(before + to_duration(*span)),
             StepTiming::Since { step, span, .. } => {
-                self.sleep_until(self.record.step_ends[*step] + to_duration(*span))
+                self.sleep_until(self.record.step_ends[*step] + to_duration(*span));
             }
             StepTiming::When(condition, limit) => {
                 if !self.wait(condition, to_duration(*limit))? {

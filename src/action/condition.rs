@@ -9,7 +9,7 @@ use crate::{
     data::Value,
 };
 
-use super::level::OperationKind;
+use super::OperationKind;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Condition {

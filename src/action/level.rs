@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use thiserror::Error;
 
-use super::{ReadConsistency, variant_name::variant_name};
+use super::{OperationKind, ReadConsistency, variant_name::variant_name};
 use crate::base::ZoneId;
 
 /// A level's name.
@@ -119,13 +119,6 @@ impl ConsistencyLevel {
             .or_else(|| ReadConsistency::parse(&name).map(Self::Fresh))
             .or_else(|| name.parse().ok().filter(|count| *count > 0).map(Self::Exactly))
     }
-}
-
-/// Reading or writing.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum OperationKind {
-    Read,
-    Write,
 }
 
 /// Why a level means nothing here.

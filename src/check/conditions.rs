@@ -83,11 +83,7 @@ impl ConditionJudge<'_> {
             },
             Condition::Available(share) => self.judge_availability(*share, at),
             Condition::TimeToConsistency { quantile, at_most } => {
-                let Some(time) = self.time_to_consistency(*quantile) else {
-                    return Verdict::Unknown("no write has reached every replica".into());
-                };
-                let text = format!("time to consistency at {quantile}: {time}, expected at most {at_most}");
-                claim(time <= *at_most, text)
+                self.judge_time_to_consistency(*quantile, *at_most)
             }
             Condition::Elapsed(span) => {
                 claim(at.at.0 >= span.0, format!("{} have passed, expected {span}", SimDuration(at.at.0)))
@@ -110,6 +106,14 @@ impl ConditionJudge<'_> {
         let is_enough = u128::from(ok) * 1_000_000 >= u128::from(all) * u128::from(share.per_million());
         let few = || format!("{ok} of {all} operations were answered, expected at least {share}");
         Verdict::from_evidence((!is_enough).then(few), at)
+    }
+
+    fn judge_time_to_consistency(&self, quantile: Probability, at_most: SimDuration) -> Verdict {
+        let Some(time) = self.time_to_consistency(quantile) else {
+            return Verdict::Unknown("no write has reached every replica".into());
+        };
+        let late = || format!("time to consistency at {quantile}: {time}, expected at most {at_most}");
+        Verdict::from_evidence((time > at_most).then(late), self.simulation.position())
     }
 
     /// The time within which at least this share of the recent writes reached every replica.

@@ -28,13 +28,14 @@ pub use state::{Laboratory, LaboratoryOptions, StaleReadAction};
 use std::sync::Arc;
 
 use crate::{
+    action::Command,
     base::{KeyId, SimDuration, SimTime},
     check::explain,
 };
 
 use super::{
-    ClockState, CompareWith, EventLine, LaboratoryRequest, Notification, Observer, ObserverKnowledge,
-    Snapshot, Speed, StatusMessage, Timeline,
+    ClockState, CommandSource, CompareWith, EventLine, LaboratoryRequest, Notification, Observer,
+    ObserverKnowledge, Snapshot, Speed, StatusMessage, Timeline,
     comparison::ComparisonRun,
     events::events_since,
     quiescence,
@@ -253,17 +254,7 @@ impl Laboratory {
     fn execute(&mut self, request: LaboratoryRequest) {
         use LaboratoryRequest as Request;
         match request {
-            Request::Execute(..)
-                if self.goal_attempt.as_ref().is_some_and(|it| !it.allows_command(&self.timeline)) =>
-            {
-                self.notify(StatusMessage::NoActionLeft);
-            }
-            Request::Execute(commands, cause) => {
-                if let Err(refused) = self.apply_commands(commands, &cause) {
-                    self.notify(refused);
-                }
-                self.plan_invitation();
-            }
+            Request::Execute(commands, cause) => self.give_commands(commands, &cause),
             Request::Play => self.play(),
             Request::Pause => self.pause(),
             Request::SetSpeed(speed) => (self.speed, self.clock_changed) = (speed, true),
@@ -313,6 +304,16 @@ impl Laboratory {
                 self.load(scenario, LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running });
             }
         }
+    }
+
+    fn give_commands(&mut self, commands: Vec<Command>, cause: &CommandSource) {
+        if self.goal_attempt.as_ref().is_some_and(|attempt| !attempt.allows_command(&self.timeline)) {
+            return self.notify(StatusMessage::NoActionLeft);
+        }
+        if let Err(refused) = self.apply_commands(commands, cause) {
+            self.notify(refused);
+        }
+        self.plan_invitation();
     }
 
     fn has_observer(&self, by: Observer) -> bool {

@@ -230,11 +230,8 @@ pub fn actions_left_text(left: usize) -> (String, String) {
     }
 }
 
-/// The user has no action left, and the goal is not reached yet.
-pub fn actions_used_text(waiting_helps: bool) -> &'static str {
-    if waiting_helps {
-        "No action is left. The rest needs only time: Space lets it run."
-    } else {
-        "No action is left, and waiting does not reach the goal."
-    }
-}
+/// The user has no action left, and the run will reach the goal by itself.
+pub const GOAL_NEEDS_TIME: &str = "No action is left. The rest needs only time: Space lets it run.";
+
+/// The user has no action left, and the run will not reach the goal.
+pub const GOAL_MISSED: &str = "No action is left, and waiting does not reach the goal.";

@@ -677,7 +677,7 @@ fn every_sentence() {
     advice.push(lost_write_text("jam (w1)", None, "its tombstone was forgotten", 200));
     advice.extend([goal_reached_text(3, 3), goal_reached_text(4, 3)]);
     advice.extend([actions_left_text(1).0, actions_left_text(0).0]);
-    advice.extend([true, false].map(|waiting_helps| actions_used_text(waiting_helps).to_owned()));
+    advice.extend([GOAL_NEEDS_TIME, GOAL_MISSED].map(str::to_owned));
     part("What to try next", advice);
     part("What the laboratory answers", status_messages().iter().map(ToString::to_string).collect());
     let errors = call_errors();

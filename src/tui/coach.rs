@@ -209,7 +209,8 @@ fn attempt_narration(attempt: &GoalAttempt, ui: &Ui) -> Narration {
             return Narration { text, progress: ui.next_lesson_label().into(), short: "n".into() };
         }
         GoalProgress::ActionsLeft(left) => (left, &*goal.text),
-        used => (0, sentences::actions_used_text(used == GoalProgress::NeedsTime)),
+        GoalProgress::NeedsTime => (0, sentences::GOAL_NEEDS_TIME),
+        GoalProgress::Missed => (0, sentences::GOAL_MISSED),
     };
     let (progress, short) = sentences::actions_left_text(left);
     let hint = ui.hint.checked_sub(1).and_then(|hint| goal.hints.get(hint));

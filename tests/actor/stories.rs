@@ -1,9 +1,10 @@
 //! Durations and answers of a script, as a class sees them on the screen.
 
 use laggard::{
+    action::{Command, SettingChange},
     base::SimDuration,
     classroom::participants::AnswerState,
-    lab::{LaboratoryRequest, outcome},
+    lab::{CommandSource, LaboratoryRequest, outcome},
     scenario::Scenario,
 };
 
@@ -16,6 +17,9 @@ fn stage(preset: &str) -> Stage {
 #[tokio::test(start_paused = true)]
 async fn a_duration_holds_although_the_clock_ran_before_the_first_step() {
     let mut stage = stage(include_str!("../cases/since-a-step.yaml"));
+    // A story begins anew at time 0, unless the user has changed only settings.
+    let setting = Command::Set(SettingChange::LatencyPercent(100));
+    stage.send(LaboratoryRequest::Execute(vec![setting], CommandSource::Key("+".into())));
     stage.after(1_400).await;
     let mut times = Vec::new();
     for sentence in 1..=3 {

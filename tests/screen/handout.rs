@@ -18,20 +18,21 @@ fn the_page_opens_at_a_moment_follows_the_slider_and_answers_when_it_is_asked() 
         return skip("no Chromium on the PATH: can the run on a handout be dragged through?");
     };
     let page = folder.join("lesson.html");
-    let written = Command::new(LAGGARD).args(["handout", "4", "--format", "html", "-o"]).arg(&page).status();
+    let written =
+        Command::new(LAGGARD).args(["handout", "replicas", "--format", "html", "-o"]).arg(&page).status();
     assert!(written.expect("a program").success());
     browser.lose_network(&json!(true));
 
-    // Alice and Carol have both written, on two sides of a partition; before that nothing is in conflict.
-    browser.open(&format!("file://{}#t=3.6s", page.display()));
-    browser.wait(&format!("{SEEN}.includes('CONFLICT')"));
+    // Rome has missed Ann's second write.
+    browser.open(&format!("file://{}#t=2s", page.display()));
+    browser.wait(&format!("{SEEN}.includes('STALE')"));
     // Where it asks, the picture does not answer.
-    browser.run("location.hash = '#t=3.7s'");
-    browser.wait(&format!("!{SEEN}.includes('CONFLICT')"));
-    browser.wait("document.querySelector('#story .now').textContent.includes('What does Alice read then?')");
-    browser.run("location.hash = '#t=1.3s'");
-    browser.wait(&format!("!{SEEN}.includes('CONFLICT')"));
-    browser.wait("document.getElementById('clock').textContent === '1.30s'");
+    browser.run("location.hash = '#t=2.5s'");
+    browser.wait(&format!("!{SEEN}.includes('STALE')"));
+    browser.wait("document.querySelector('#story .now').textContent.includes('What does Cleo read')");
+    browser.run("location.hash = '#t=1s'");
+    browser.wait(&format!("{SEEN}.includes('STALE')"));
+    browser.wait("document.getElementById('clock').textContent === '1.00s'");
 
     let drag = "const slider = document.getElementById('time');
       slider.value = slider.max;
@@ -44,7 +45,7 @@ fn the_page_opens_at_a_moment_follows_the_slider_and_answers_when_it_is_asked() 
     assert_eq!(browser.run(answer), false, "it is covered");
     browser.run("document.querySelector('#story summary').click()");
     browser.wait(answer);
-    browser.wait("location.hash === '#t=2.2s'");
-    browser.wait(&format!("{SEEN}.includes('answer')"));
+    browser.wait("location.hash === '#t=0s'");
+    browser.wait(&format!("{SEEN}.includes('STALE')"));
     browser.picture(&folder.join("phone.png"));
 }

@@ -1,7 +1,10 @@
 //! The questions that the rest of the program asks of any protocol.
 
 use crate::{
-    action::level::{ConsistencyLevel, LevelError, OperationKind},
+    action::{
+        OperationKind,
+        level::{ConsistencyLevel, LevelError},
+    },
     base::{NodeId, SimDuration},
     data::ConflictResolution,
 };

@@ -77,12 +77,11 @@ impl CaptionLayout {
 
     pub(super) fn draw(&self, paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
         let mut rows = RemainingArea(area);
-        match &self.text {
-            Some(text) => draw_text(paint, rows.take_top(text.rows()), text, (ui, snapshot)),
-            None => {
-                let small = rows.take_top(panels::advice_rows(paint.buffer.area, ui, snapshot));
-                panels::draw_advice(paint, small, ui, snapshot);
-            }
+        if let Some(text) = &self.text {
+            draw_text(paint, rows.take_top(text.rows()), text, (ui, snapshot));
+        } else {
+            let small = rows.take_top(panels::advice_rows(paint.buffer.area, ui, snapshot));
+            panels::draw_advice(paint, small, ui, snapshot);
         }
         if let Some(operation) = last_operation(snapshot).filter(|_| !snapshot.has_question()) {
             draw_answer(paint, rows.take_bottom(answer_size(paint).line_rows()), operation, snapshot);

@@ -27,14 +27,14 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let others = || view.sides.iter().filter(|side| *side != here);
     let across: Vec<NodeId> = others().flatten().copied().collect();
     let written_here = unshared_writes(snapshot, here);
-    let written_there: Vec<WriteId> = others().flat_map(|side| unshared_writes(snapshot, side)).collect();
+    let written_across: Vec<WriteId> = others().flat_map(|side| unshared_writes(snapshot, side)).collect();
     let writer =
-        single_client(snapshot, |write| written_here.contains(&write) || written_there.contains(&write));
+        single_client(snapshot, |write| written_here.contains(&write) || written_across.contains(&write));
     let selected = name(snapshot, ui.selection.replica);
-    Some(match (written_here.is_empty(), written_there.is_empty(), writer) {
+    Some(match (written_here.is_empty(), written_across.is_empty(), writer) {
         (true, true, _) => advise(Tip::WriteBehindPartition(selected)),
         // The second client writes where the last write of the first one cannot reach it.
-        (.., Some(writer)) if written_here.iter().max() > written_there.iter().max() => {
+        (.., Some(writer)) if written_here.iter().max() > written_across.iter().max() => {
             about_second_client(writer, &across, ui, snapshot)?
         }
         (.., Some(writer)) => about_second_client(writer, here, ui, snapshot)?,

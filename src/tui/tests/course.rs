@@ -176,7 +176,7 @@ fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
             match &asked.scenario.script[asked.script.next].action {
                 StepAction::Request { returns: Some(_), .. } => assert!(is_covered, "{text}"),
                 StepAction::Judge { choices, .. } => {
-                    assert!(matches!(choices[0].1, Condition::History(_)), "{text}")
+                    assert!(matches!(choices[0].1, Condition::History(_)), "{text}");
                 }
                 _ => {}
             }

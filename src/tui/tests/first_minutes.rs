@@ -20,7 +20,7 @@ fn preset(name: &str, seed: u64) -> Scenario {
 
 #[test]
 fn a_story_begins_the_same_whatever_the_user_did_before() {
-    let lessons = lesson_names().into_iter().map(|name| preset(&name, 1));
+    let lessons = lesson_names().map(|name| preset(&name, 1));
     for scenario in SEEDS.map(|seed| preset("favorite-color", seed)).chain(lessons) {
         let begin = |keys: &str| {
             let mut stage = Stage::new(scenario.clone());
@@ -31,12 +31,12 @@ fn a_story_begins_the_same_whatever_the_user_did_before() {
         };
         let untouched = begin("");
         for (keys, branches) in [("w", 1), ("w|2r", 1), ("2pw||c", 1), ("w|,", 1), ("|||", 0)] {
-            let (begun, name) = (begin(keys), &scenario.title);
-            assert_eq!(begun.script.said, untouched.script.said, "{name} after {keys}");
-            assert_eq!(begun.view.position, untouched.view.position, "{name} after {keys}");
-            assert_eq!(begun.events, untouched.events, "{name} after {keys}");
-            assert!(!begun.script.changed_by_user, "{name} after {keys}");
-            assert_eq!(begun.branches.len(), branches, "{name} after {keys}: the user's run is kept");
+            let (story, name) = (begin(keys), &scenario.title);
+            assert_eq!(story.script.said, untouched.script.said, "{name} after {keys}");
+            assert_eq!(story.view.position, untouched.view.position, "{name} after {keys}");
+            assert_eq!(story.events, untouched.events, "{name} after {keys}");
+            assert!(!story.script.changed_by_user, "{name} after {keys}");
+            assert_eq!(story.branches.len(), branches, "{name} after {keys}: the user's run is kept");
         }
     }
 }

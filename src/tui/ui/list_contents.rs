@@ -2,6 +2,7 @@
 
 use crate::{
     check::pluralize,
+    classroom::course::lesson_name,
     lab::{BranchView, Snapshot},
     scenario::{
         Scenario, builtin_presets,
@@ -66,7 +67,7 @@ pub(crate) fn preset_entries() -> Vec<ListEntry> {
     let (mut course, mut others) = (Vec::new(), Vec::new());
     for (name, title) in builtin_presets() {
         let lesson = Scenario::find(name).ok().and_then(|scenario| scenario.lesson);
-        let entry = |text| ListEntry::new(ListChoice::Name(name.into()), name, text);
+        let entry = |text| ListEntry::new(ListChoice::Name(name.into()), lesson_name(name), text);
         if let Some(lesson) = lesson {
             let (minutes, predict) = (lesson.minutes, &lesson.predict);
             course.push(entry(format!("{title}, {minutes} min. After it one can predict {predict}.")));
