@@ -14,6 +14,7 @@ pub mod bookmark;
 pub mod course;
 pub mod handout;
 pub mod participants;
+#[cfg(not(target_family = "wasm"))]
 pub(crate) mod phones;
 pub mod speaker_notes;
 pub mod speaker_screen;

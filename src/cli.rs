@@ -10,6 +10,7 @@ mod headless;
 mod json;
 mod judge;
 mod linear;
+mod link;
 mod new;
 mod notes;
 mod output;
@@ -20,7 +21,7 @@ mod settings;
 mod systems;
 mod why;
 
-use std::process::ExitCode;
+use std::ffi::OsString;
 
 use clap::{
     CommandFactory as _, Parser as _,
@@ -29,11 +30,12 @@ use clap::{
 
 use crate::{
     base::Seed,
-    lab::ClockMode,
+    lab::{ClockMode, RunLink},
     scenario::{
         problem::{nearest, quoted},
         schema::schema,
     },
+    system::IS_WEB_PAGE,
     tui::find::{self, PRESETS, SearchablePreset},
 };
 use args::{Args, CliCommand};
@@ -43,24 +45,44 @@ pub use settings::settings_table;
 use why::ExplanationFormat;
 
 /// Runs the program and returns its exit status.
-pub fn main() -> ExitCode {
-    let args = match Args::try_parse() {
-        Ok(args) => args,
-        Err(error) => {
-            // Help and version are answers; every other error is a refusal.
-            let asked = matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion);
-            let beside_a_verb = error.get(ContextKind::InvalidSubcommand).is_some();
-            match (error.kind(), std::env::args_os().nth(1)) {
-                (ErrorKind::ArgumentConflict, Some(first)) if beside_a_verb => {
-                    ConsoleOutput::default().error(&misplaced_argument_error(&first.to_string_lossy()));
-                }
-                _ => drop(error.print()),
-            }
-            return ExitCode::from(if asked { 0 } else { EXIT_REFUSED });
-        }
-    };
+pub fn run() -> u8 {
     let out = &mut ConsoleOutput::default();
-    ExitCode::from(dispatch(&args, out))
+    let mut words: Vec<OsString> = std::env::args_os().collect();
+    let link = words.get(1).and_then(|word| word.to_str()).filter(|word| RunLink::is_link(word));
+    let (is_link, mut link_version) = (link.is_some(), None);
+    match link.map(link::expand) {
+        Some(Ok((expanded, version))) => {
+            words.splice(1..2, expanded);
+            link_version = version;
+        }
+        Some(Err(error)) => return out.refuse(&format!("error: {error}")),
+        None => {}
+    }
+    let mut args = match Args::try_parse_from(&words) {
+        Ok(args) => args,
+        Err(error) => return report_usage(&error, words.get(1), out),
+    };
+    match args.presentation() {
+        Some(presentation) if presentation.serve.is_none() => presentation.link_version = link_version,
+        // Links come from other people. Only in a page can they neither write files nor open ports.
+        _ if is_link && !IS_WEB_PAGE => {
+            return out.refuse("error: a link may only open a preset or a lesson");
+        }
+        _ => {}
+    }
+    dispatch(&args, out)
+}
+
+/// Help and version are answers; every other error is a refusal.
+fn report_usage(error: &clap::Error, first: Option<&OsString>, out: &mut ConsoleOutput) -> u8 {
+    let beside_a_verb = error.get(ContextKind::InvalidSubcommand).is_some();
+    match (error.kind(), first) {
+        (ErrorKind::ArgumentConflict, Some(first)) if beside_a_verb => {
+            out.error(&misplaced_argument_error(&first.to_string_lossy()));
+        }
+        _ => drop(error.print()),
+    }
+    if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) { 0 } else { EXIT_REFUSED }
 }
 
 fn dispatch(args: &Args, out: &mut ConsoleOutput) -> u8 {
@@ -94,6 +116,7 @@ fn dispatch(args: &Args, out: &mut ConsoleOutput) -> u8 {
         }
         Some(CliCommand::Export(args)) => export::export(args, out),
         Some(CliCommand::Handout(args)) => handout::handout(args, out),
+        Some(CliCommand::Link { preset, seed, page }) => link::print_link(preset, seed.map(Seed), page, out),
         Some(CliCommand::Judge(args)) => judge::judge(args, out),
         Some(CliCommand::List { words }) => list(words, out),
         Some(CliCommand::Systems { name, json }) => systems::systems(name.as_deref(), *json, out),

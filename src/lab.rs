@@ -15,6 +15,7 @@ mod freshness;
 mod goal_attempt;
 mod headless;
 mod laboratory;
+mod link;
 mod narrate;
 mod notification;
 mod observer_knowledge;
@@ -51,6 +52,7 @@ pub use headless::{ExpectationResult, RunReport, replay, run};
 pub use laboratory::{
     ExternalCall, Laboratory, LaboratoryOptions, PausedClockPolicy, RequestResult, StaleReadAction,
 };
+pub use link::{LinkError, RunLink, VERSION};
 pub use narrate::{EventCategory, EventLine, Narrator};
 pub use notification::{Notification, StatusMessage};
 pub use observer_knowledge::{LastKnownState, Observer, ObserverKnowledge, ReplicaReport, ReportKind};

@@ -6,6 +6,11 @@
 //! One deterministic simulation lies under everything: the same preset, seed and commands give the same
 //! facts, bit for bit. Only the network actor in `lab`, `terminal`, `serve` and `cli` touch the world.
 
+#![cfg_attr(
+    target_family = "wasm",
+    allow(dead_code, reason = "a page has no server, which alone uses some functions")
+)]
+
 pub mod classroom;
 pub mod cli;
 pub mod export;
@@ -15,9 +20,12 @@ pub mod lab;
 #[path = "../tests/support/runs.rs"]
 mod runs;
 pub mod sentences;
+#[cfg_attr(target_family = "wasm", path = "serve/unavailable.rs")]
 pub mod serve;
 mod system;
 pub mod terminal;
 pub mod tui;
 
 pub use laggard_engine::{action, base, check, data, net, protocol, scenario, session, sim, timeline};
+#[cfg(target_family = "wasm")]
+pub use system::run_turn;

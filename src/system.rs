@@ -1,24 +1,41 @@
-//! Everything that differs between Unix and Windows: the terminal's bytes, signals, other processes, open
-//! files. Both folders offer the same functions, so no other module asks for the system.
+//! Everything that differs between Unix, Windows and a web page: the terminal's bytes, threads, signals, other processes, open
+//! files. All three offer the same functions, so no other module asks for the system. `native` has what the first two share.
 
 mod folder;
+#[cfg(not(target_family = "wasm"))]
+mod native;
 mod notice;
 #[cfg(unix)]
 mod unix;
+#[cfg(target_family = "wasm")]
+mod web;
 #[cfg(windows)]
 mod windows;
 #[cfg(any(windows, test))]
 pub(crate) mod xterm_events;
 
+#[cfg(not(target_family = "wasm"))]
+use native as host;
 #[cfg(unix)]
 use unix as here;
+#[cfg(target_family = "wasm")]
+use web::{self as here, self as host};
 #[cfg(windows)]
 use windows as here;
 
 pub(crate) use folder::user_folder;
 pub(crate) use here::{
-    TerminalReader, can_suspend, has_exited, is_writable, plain_output_reason, raise_file_limit, set_mouse,
-    set_tcp_user_timeout, suspend, watch_signals, write_private, write_to_terminal,
+    TerminalReader, can_suspend, has_exited, is_writable, plain_output_reason, set_mouse, suspend,
+    watch_signals, write_private, write_to_terminal,
+};
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use here::{raise_file_limit, set_tcp_user_timeout};
+pub(crate) use host::events;
+pub(crate) use host::{
+    FRAME_INTERVAL, IS_WEB_PAGE, disable_raw_mode, enable_raw_mode, for_each_line, forward_input, process_id,
+    run_to_end, terminal_size,
 };
 pub use notice::{MouseCapture, TerminationSignal};
 pub(crate) use notice::{SignalEvent, TerminalHooks};
+#[cfg(target_family = "wasm")]
+pub use web::run_turn;

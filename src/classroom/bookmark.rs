@@ -20,7 +20,7 @@ use crate::{
     classroom::speaker_notes::SpeakerNotes,
     lab::Snapshot,
     scenario::{Scenario, builtin_text},
-    system::{has_exited, user_folder, write_private},
+    system::{has_exited, process_id, user_folder, write_private},
     tui::{describe_io_error, ui::Ui},
 };
 
@@ -58,7 +58,7 @@ impl Bookmark {
             step,
             said: last_sentence(scenario, step),
             course: ui.options.course.iter().map(|lesson| absolute_name(lesson)).collect(),
-            process: std::process::id(),
+            process: process_id(),
             page: ui.options.server.as_ref().map(|server| server.notes_url()),
         })
     }
@@ -156,7 +156,7 @@ fn write(file: &Path, bookmark: &Bookmark) -> std::io::Result<()> {
     if let Some(folder) = file.parent() {
         fs::create_dir_all(folder)?;
     }
-    let new_file = file.with_extension(format!("new-{}", std::process::id()));
+    let new_file = file.with_extension(format!("new-{}", process_id()));
     let text = serde_yaml::to_string(bookmark).unwrap_or_default();
     write_private(&new_file, &text).and_then(|()| fs::rename(&new_file, file)).inspect_err(|_| {
         let _ = fs::remove_file(&new_file);

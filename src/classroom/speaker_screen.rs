@@ -3,7 +3,6 @@
 
 use std::{env, io, time::Duration};
 
-use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::{
     layout::Rect,
     text::{Line, Span},
@@ -15,6 +14,7 @@ use super::{
 };
 use crate::{
     scenario::Scenario,
+    system::events::{KeyCode, KeyEvent, KeyModifiers},
     terminal::{
         backdrop::BackgroundQuery,
         guard::{TerminalGuard, TerminationSignal},

@@ -37,7 +37,7 @@ pub(super) struct Args {
 
 #[derive(Debug, clap::Args)]
 pub(super) struct ScreenArgs {
-    /// A preset: a built-in name, a YAML file, or - for standard input [default: favorite-color]
+    /// A preset: a built-in name, a YAML file, a link, or - for standard input [default: favorite-color]
     pub(super) preset: Option<String>,
 
     /// Run with this seed instead of the preset's
@@ -81,6 +81,21 @@ pub(super) struct PresentationArgs {
     /// The code that lets a class take part, with --serve=lan [default: another one each time]
     #[arg(long, requires = "serve", value_name = "WORD", value_parser = crate::serve::parse_join_code)]
     pub(super) code: Option<String>,
+
+    #[command(flatten)]
+    pub(super) page: PageArgs,
+
+    /// The version of the link that opened the screen, if it is another one.
+    #[arg(skip)]
+    pub(super) link_version: Option<String>,
+}
+
+/// Where links lead.
+#[derive(Debug, clap::Args)]
+pub(super) struct PageArgs {
+    /// The address of the web page that links open [default: `LAGGARD_PAGE`, else the file laggard.html]
+    #[arg(long, value_name = "URL")]
+    pub(super) page: Option<String>,
 }
 
 /// What a screen looks like.
@@ -182,6 +197,16 @@ pub(super) enum CliCommand {
     Export(ExportArgs),
     /// Write down a lesson for the class: what it says and asks, with pictures, and without the answers
     Handout(HandoutArgs),
+    /// Print a link that opens a preset in the web page; it carries the preset itself
+    Link {
+        /// A built-in name, a YAML file, or - for standard input
+        preset: String,
+        /// Run with this seed instead of the preset's
+        #[arg(long, value_name = "N")]
+        seed: Option<u64>,
+        #[command(flatten)]
+        page: PageArgs,
+    },
     /// Judge a history recorded elsewhere: is there one order of its operations that explains every answer?
     #[command(after_help = JUDGE_HELP)]
     Judge(JudgeArgs),
@@ -247,6 +272,9 @@ pub(super) struct ExportArgs {
     #[command(flatten)]
     pub(super) picture: PictureArgs,
 
+    #[command(flatten)]
+    pub(super) page: PageArgs,
+
     /// Write to this file instead of standard output
     #[arg(short, long, value_name = "FILE")]
     pub(super) output: Option<PathBuf>,
@@ -264,6 +292,13 @@ pub(super) struct HandoutArgs {
     /// How to write it
     #[arg(long, value_enum, default_value_t = HandoutFormatArg::Markdown, conflicts_with = "answers")]
     pub(super) format: HandoutFormatArg,
+
+    /// Write a copy of this web page (laggard.html) that opens the lesson: one file to play, without a network
+    #[arg(long, value_name = "PAGE.html", conflicts_with_all = ["answers", "format", "page"])]
+    pub(super) playable: Option<PathBuf>,
+
+    #[command(flatten)]
+    pub(super) page: PageArgs,
 
     /// Run with this seed instead of the preset's
     #[arg(long, value_name = "N")]

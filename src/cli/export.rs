@@ -36,7 +36,9 @@ pub(super) fn export(args: &ExportArgs, out: &mut ConsoleOutput) -> u8 {
         ));
     }
     let Some(format) = format else {
-        let Some(content) = load_content(&args.preset, args.seed, out) else { return EXIT_REFUSED };
+        let Some(content) = load_content(&args.preset, args.seed, &args.page, out) else {
+            return EXIT_REFUSED;
+        };
         return out.write_output(&page(&content), args.output.as_deref());
     };
     let Some(scenario) = load(&args.preset, out) else { return EXIT_REFUSED };

@@ -5,13 +5,14 @@ use std::{fs, path::Path, sync::Arc};
 use clap::CommandFactory as _;
 
 use crate::{
-    base::SimTime,
+    base::{Seed, SimTime},
     check::run_history::Unmodelled,
     classroom::course::lesson_name,
     export::ExportError,
+    lab::RunLink,
     scenario::{
-        Scenario, builtin_text, lesson_names,
-        problem::{RenderStyle, nearest, quoted},
+        LESSON_PREFIX, Scenario, builtin_text, lesson_names,
+        problem::{DocumentErrors, RenderStyle, nearest, quoted},
         units,
     },
 };
@@ -21,9 +22,11 @@ use super::{
     output::{self, ConsoleOutput},
 };
 
-/// Loads a preset by name or path, and prints its errors.
+/// Loads a preset by name, path or link, and prints its errors.
 pub(super) fn load(argument: &str, out: &mut ConsoleOutput) -> Option<Arc<Scenario>> {
-    match Scenario::find(argument) {
+    let linked =
+        if RunLink::is_link(argument) { linked_preset(argument, out)? } else { Scenario::find(argument) };
+    match linked {
         Ok(scenario) => Some(Arc::new(scenario)),
         Err(problems) => {
             let look = if output::is_coloured() { RenderStyle::Styled } else { RenderStyle::Plain };
@@ -34,6 +37,23 @@ pub(super) fn load(argument: &str, out: &mut ConsoleOutput) -> Option<Arc<Scenar
             None
         }
     }
+}
+
+/// The preset that a link carries or names. Prints an error if the link is damaged.
+fn linked_preset(link: &str, out: &mut ConsoleOutput) -> Option<Result<Scenario, DocumentErrors>> {
+    let parsed = RunLink::parse(link).and_then(|link| Ok((link.preset_text()?, link)));
+    let (text, link) = parsed.map_err(|error| out.error(&format!("error: {error}"))).ok()?;
+    let named = match &link.words[..] {
+        [lesson, name, ..] if lesson == "lesson" => builtin_text(&format!("{LESSON_PREFIX}{name}")),
+        words => words.iter().find_map(|word| builtin_text(word)),
+    };
+    let Some(text) = text.as_deref().or(named) else {
+        out.error("error: this link has no preset, and names no built-in one");
+        return None;
+    };
+    let seed = link.words.windows(2).find(|pair| pair[0] == "--seed").and_then(|pair| pair[1].parse().ok());
+    let scenario = Scenario::from_text("the link", text.as_bytes());
+    Some(scenario.map(|scenario| Scenario { seed: seed.map_or(scenario.seed, Seed), ..scenario }))
 }
 
 /// Replaces text files by the lessons that they list: one on each line, with comments after `#`.
@@ -95,7 +115,7 @@ pub(super) fn parse_time(text: &str, flag: &str) -> Result<SimTime, String> {
 
 /// True if an argument can only be meant as the name of a preset or of a command.
 pub(super) fn is_name(argument: &str) -> bool {
-    let is_file = argument == "-" || argument.contains(['/', '.']) || Path::new(argument).exists();
+    let is_file = argument == "-" || argument.contains(['/', '.', '#']) || Path::new(argument).exists();
     !is_file && builtin_text(argument).is_none()
 }
 

@@ -1,20 +1,32 @@
 //! `laggard handout`: a lesson on paper or as a page.
 
+use std::{fs, path::Path};
+
 use crate::{
     base::Seed,
     classroom::handout::{self, HandoutContent, PresetReference},
-    scenario::lesson_names,
+    lab::RunLink,
+    scenario::{lesson_names, problem::quoted},
 };
 
 use super::{
-    args::{HandoutArgs, HandoutFormatArg},
+    args::{HandoutArgs, HandoutFormatArg, PageArgs},
     given::{find_lesson, load},
     output::{ConsoleOutput, EXIT_REFUSED},
 };
 
 pub(super) fn handout(args: &HandoutArgs, out: &mut ConsoleOutput) -> u8 {
     let Some(name) = find_lesson(&args.lesson, out) else { return EXIT_REFUSED };
-    let Some(content) = load_content(&name, args.seed, out) else { return EXIT_REFUSED };
+    let Some(content) = load_content(&name, args.seed, &args.page, out) else { return EXIT_REFUSED };
+    if let Some(page) = &args.playable {
+        return match playable(page, &content.reference.link) {
+            Ok(text) => out.write_output(&text, args.output.as_deref()),
+            Err(why) => out.refuse(&format!(
+                "error: {} {why}\nhelp: `assets/packages/make web` builds laggard.html",
+                quoted(&page.to_string_lossy())
+            )),
+        };
+    }
     let text = match args.format {
         _ if args.answers => handout::answers(&content),
         HandoutFormatArg::Markdown => handout::handout(&content),
@@ -23,16 +35,30 @@ pub(super) fn handout(args: &HandoutArgs, out: &mut ConsoleOutput) -> u8 {
     out.write_output(&text, args.output.as_deref())
 }
 
+/// A copy of the web page that opens this link if its address has none.
+fn playable(page: &Path, link: &RunLink) -> Result<String, String> {
+    const MARK: &str = "<meta name=\"laggard-run\" content=\"";
+    let text = fs::read_to_string(page).map_err(|error| format!("cannot be read: {error}"))?;
+    let parts = text.split_once(MARK).and_then(|(before, rest)| Some((before, rest.split_once('"')?.1)));
+    let (before, after) =
+        parts.filter(|_| text.contains("id=\"program\"")).ok_or("is not the web page in one file")?;
+    Ok(format!("{before}{MARK}{}\"{after}", link.to_string().replace('&', "&amp;")))
+}
+
 /// Plays a preset; what is wrong with it is told.
 pub(super) fn load_content(
     preset: &str,
     seed: Option<u64>,
+    page: &PageArgs,
     out: &mut ConsoleOutput,
 ) -> Option<HandoutContent> {
     let scenario = load(preset, out)?;
+    let seed = seed.map_or(scenario.seed, Seed);
     let reference = PresetReference {
         preset: Some(preset.to_owned()).filter(|preset| preset != "-"),
         lesson: lesson_names().position(|lesson| lesson == preset).map(|place| place + 1),
+        page: page.address(),
+        link: RunLink::to_preset(&scenario, seed),
     };
-    Some(HandoutContent::of(&scenario, seed.map_or(scenario.seed, Seed), reference))
+    Some(HandoutContent::of(&scenario, seed, reference))
 }

@@ -1,10 +1,11 @@
 //! `laggard --linear [PRESET]`: reads commands and prints sentences. It needs no terminal and reads no
 //! configuration: the same lines give the same bytes.
 
-use std::io::BufRead as _;
+use std::ops::ControlFlow;
 
 use crate::{
     base::Seed,
+    system::for_each_line,
     tui::linear::{Repl, ReplControl},
 };
 
@@ -25,26 +26,21 @@ pub(super) fn run(args: &ScreenArgs, out: &mut ConsoleOutput) -> u8 {
     let Some(scenario) = load(preset, out) else { return EXIT_REFUSED };
     let seed = args.seed.map_or(scenario.seed, Seed);
     let mut linear = Repl::new(scenario, seed);
+    if let Some(warning) = args.presentation.version_warning() {
+        out.print(&format!("{warning}\n"));
+    }
     out.print(&linear.greeting());
     out.flush();
-    let mut input = std::io::stdin().lock();
-    let mut line = Vec::new();
-    loop {
-        line.clear();
-        match input.read_until(b'\n', &mut line) {
-            Ok(0) => return 0,
-            Ok(_) => {}
-            Err(error) if error.kind() == std::io::ErrorKind::Interrupted => continue,
-            Err(error) => return out.refuse(&format!("error: standard input cannot be read: {error}")),
-        }
-        let words = String::from_utf8_lossy(&line);
-        let next = linear.execute(&words, &mut |sentence| {
+    let on_line = move |line: &[u8]| {
+        let out = &mut ConsoleOutput::default();
+        let next = linear.execute(&String::from_utf8_lossy(line), &mut |sentence| {
             out.print(sentence);
             out.print("\n");
         });
-        out.flush();
-        if next == ReplControl::Quit {
-            return 0;
-        }
+        if next == ReplControl::Quit { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+    };
+    match for_each_line(on_line) {
+        Ok(()) => 0,
+        Err(error) => out.refuse(&format!("error: standard input cannot be read: {error}")),
     }
 }

@@ -4,6 +4,8 @@ use std::io::{self, IsTerminal as _};
 
 use crate::{
     classroom::speaker_screen::{self, NotesPage},
+    sentences::Refusal,
+    system::IS_WEB_PAGE,
     terminal::guard::TerminalGuard,
 };
 
@@ -15,6 +17,9 @@ use super::{
 };
 
 pub(super) fn notes(look: &AppearanceArgs, out: &mut ConsoleOutput) -> u8 {
+    if IS_WEB_PAGE {
+        return out.refuse(&format!("error: {}", Refusal::NeedsNativeProgram("the speaker's notes")));
+    }
     if !io::stdout().is_terminal() {
         let Some(page) = NotesPage::current() else {
             out.error("error: no lesson was ever opened here\n`laggard lesson` begins the course");

@@ -5,9 +5,10 @@ use std::{sync::Arc, thread};
 use crate::{
     base::Seed,
     classroom::bookmark::Bookmark,
-    lab::{ClockState, LaboratoryOptions, StaleReadAction, spawn},
+    lab::{ClockState, LaboratoryOptions, LaboratoryRequest, RunLink, StaleReadAction, spawn},
     scenario::{lesson_names, problem::RenderStyle},
     serve,
+    system::run_to_end,
     terminal::{
         backdrop::BackgroundQuery,
         guard::{MouseCapture, TerminalGuard},
@@ -97,41 +98,41 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut Co
         Ok(guard) => guard,
         Err(error) => return out.refuse(&format!("laggard: {error}")),
     };
-    let served_at = served.as_ref().map(|(_, served)| Arc::clone(served));
-    let modes = UiOptions { server: served_at, course: course.into(), ..appearance.options };
+    let server = served.as_ref().map(|(_, served)| Arc::clone(served));
+    let modes =
+        UiOptions { server, course: course.into(), page: args.page.local_address(), ..appearance.options };
     let ui = Ui::new(appearance.theme, appearance.glyphs).with_options(modes).with_preset(preset);
     let mut ui = bookmark.iter().fold(ui, Ui::with_lesson_menu);
     if let Some((_, served)) = &served {
         let who = if served.codes.is_some() { "phones and programs" } else { "programs" };
         ui.status.show(format!("{who} take part at {}", served.join_url(0)));
     }
-    let runtime = match runtime() {
-        Ok(runtime) => runtime,
-        Err(error) => {
-            drop(guard);
-            return out.refuse(&format!("laggard: no runtime: {error}"));
-        }
-    };
-    let result = runtime.block_on(async {
-        // A pause at the first stale read is for people at the screen; programs would only meet a stopped
-        // clock.
-        let first_stale_read =
-            if served.is_some() { StaleReadAction::Ignore } else { StaleReadAction::Invite };
-        let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running };
+    args.version_warning().into_iter().for_each(|warning| ui.status.warn(warning));
+    // A pause at the first stale read is for people at the screen; programs would only meet a stopped clock.
+    let first_stale_read = if served.is_some() { StaleReadAction::Ignore } else { StaleReadAction::Invite };
+    let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running };
+    let opens_at_end = RunLink::is_link(preset) && scenario.is_saved_session();
+    let screen = async move {
         let (handle, _task) = spawn(scenario, start);
+        if opens_at_end {
+            drop(handle.requests.send(LaboratoryRequest::ToEnd));
+        }
         if let Some(served) = served {
             // On a thread of its own: neither the screen nor the cluster waits for the network.
             let answers = serve::run(served, handle.clone(), Arc::clone(&ui.class));
-            let network = self::runtime()?;
+            let network = runtime()?;
             thread::Builder::new().name("network".into()).spawn(move || network.block_on(answers))?;
         }
+        // The guard ends with this block, so an error is printed on the restored terminal.
         app::run(&mut guard, ui, handle, appearance.backdrop).await
-    });
-    drop(guard);
-    result.unwrap_or_else(|error| {
-        out.error(&format!("laggard: {error}"));
-        1
-    })
+    };
+    run_to_end(async { screen.await.unwrap_or_else(|error| failure(&error)) })
+        .unwrap_or_else(|error| failure(&error))
+}
+
+fn failure(error: &std::io::Error) -> u8 {
+    ConsoleOutput::default().error(&format!("laggard: {error}"));
+    1
 }
 
 pub(super) fn runtime() -> std::io::Result<tokio::runtime::Runtime> {

@@ -49,7 +49,7 @@ fn unknown_system(name: &str, out: &mut ConsoleOutput) -> u8 {
 /// The columns of the terminal, or those in `COLUMNS`; a file or a pipe has no limit.
 fn terminal_width() -> usize {
     let columns = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
-    let terminal = || crossterm::terminal::size().ok().map(|(columns, _)| usize::from(columns));
+    let terminal = || crate::system::terminal_size().ok().map(|(columns, _)| usize::from(columns));
     match columns {
         Some(columns) => columns,
         None if std::io::stdout().is_terminal() => terminal().unwrap_or(80),

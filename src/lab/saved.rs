@@ -28,6 +28,7 @@ use script_encoder::ScriptEncoder;
 const REPLACED: [&str; 4] = ["script", "expect", "seed", "keys"];
 
 const INDENT: &str = "  ";
+const END_NOTE: &str = "the session was saved here";
 
 /// The preset that replays `log` on `scenario` with `seed`, up to `end`.
 ///
@@ -57,7 +58,7 @@ pub fn encode_session(
          {INDENT}# A saved session. Each step comes at its very moment: change one, and the later ones may mean\n\
          {INDENT}# something else. What the preset expected and claimed of its own script is left out.\n\
          {steps}",
-        without_replaced(&scenario.text).trim_end(),
+        session_world(&scenario.text),
         seed.0,
         to_inline_yaml(&keys),
     );
@@ -80,7 +81,7 @@ pub(super) fn as_step(scenario: &Scenario, command: &Command) -> Option<String> 
 
 /// The last line of a saved session marks its end.
 pub fn last_line(end: RunPosition) -> String {
-    step_line(end, StepConfig { note: Some("the session was saved here".into()), ..StepConfig::default() })
+    step_line(end, StepConfig { note: Some(END_NOTE.into()), ..StepConfig::default() })
 }
 
 fn step_line(moment: RunPosition, step: StepConfig) -> String {
@@ -88,8 +89,13 @@ fn step_line(moment: RunPosition, step: StepConfig) -> String {
     format!("{INDENT}- {}\n", to_inline_yaml(&step))
 }
 
-/// The text without the settings in [`REPLACED`] and everything that belongs to them.
-fn without_replaced(text: &str) -> String {
+/// True if the text of a session ends with its [`last_line`].
+pub(super) fn is_complete(session: &str) -> bool {
+    session.ends_with("}\n") && session.lines().next_back().is_some_and(|line| line.contains(END_NOTE))
+}
+
+/// The beginning of a saved session: the preset without the settings in [`REPLACED`] and everything that belongs to them.
+pub(super) fn session_world(text: &str) -> String {
     let mut is_replaced = false;
     let is_kept = |line: &&str| {
         if !line.starts_with([' ', '\t', '#', '-', '\n', '\r', ']', '}']) {
@@ -98,7 +104,7 @@ fn without_replaced(text: &str) -> String {
         }
         !is_replaced
     };
-    text.split_inclusive('\n').filter(is_kept).collect()
+    text.split_inclusive('\n').filter(is_kept).collect::<String>().trim_end().to_owned()
 }
 
 /// Refuses a text that does not have the same world, seed and commands.

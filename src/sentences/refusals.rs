@@ -2,7 +2,7 @@
 
 use thiserror::Error;
 
-use crate::{action::NodeStatus, check::pluralize};
+use crate::action::NodeStatus;
 
 /// Strings are names as the screen shows them.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
@@ -81,12 +81,11 @@ pub enum Refusal {
     MarkBeyondEnd { number: u8, end: String },
     #[error("nothing is chosen that could be copied")]
     NothingToCopy,
-    #[error("no command line begins this run again: {0}")]
+    #[error("no link leads to this moment: {0}")]
     NotRepeatable(String),
-    #[error("you gave {} by hand: s saves a preset that does it all again", pluralize(*.0 as u64, "command"))]
-    CommandsByHand(usize),
-    #[error("this preset has no name on the command line: s saves it under one")]
-    NoPresetName,
+    /// In a web page; with the feature that it lacks.
+    #[error("a web page cannot do this. Install laggard for {0}")]
+    NeedsNativeProgram(&'static str),
     #[error("nothing is being typed; W takes a value of your own")]
     NothingTyped,
     #[error("there is one line only: left and right move in it")]

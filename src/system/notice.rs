@@ -46,3 +46,14 @@ pub enum MouseCapture {
     On,
     Off,
 }
+
+impl MouseCapture {
+    /// Asks for presses, drags and the wheel in SGR coordinates. Bare motion would wake an idle program.
+    #[cfg(not(windows))]
+    pub(super) fn escape_sequence(self) -> &'static [u8] {
+        match self {
+            Self::On => b"\x1b[?1000h\x1b[?1002h\x1b[?1006h",
+            Self::Off => b"\x1b[?1006l\x1b[?1003l\x1b[?1002l\x1b[?1000l",
+        }
+    }
+}

@@ -6,20 +6,19 @@
 
 mod ansi;
 
-use std::io;
-
-use crossterm::{
-    cursor::{Hide, MoveTo, Show},
-    queue,
-    style::{ResetColor, SetAttribute},
-    terminal::{BeginSynchronizedUpdate, Clear, ClearType, EndSynchronizedUpdate},
-};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect, Size},
 };
 
 use super::guard::{self, TerminalGone};
+
+const BEGIN_SYNCHRONIZED_OUTPUT: &[u8] = b"\x1b[?2026h";
+const END_SYNCHRONIZED_OUTPUT: &[u8] = b"\x1b[?2026l";
+const HIDE_CURSOR: &[u8] = b"\x1b[?25l";
+const SHOW_CURSOR: &[u8] = b"\x1b[?25h";
+/// Resets the attributes and erases all cells.
+const CLEAR: &[u8] = b"\x1b[0m\x1b[2J";
 
 pub trait FrameSink {
     /// Takes all bytes of one picture.
@@ -141,8 +140,7 @@ impl<S: FrameSink> Screen<S> {
         let area = self.next.area;
         let cursor = paint(&mut self.next).filter(|at| area.contains(*at));
         self.bytes.clear();
-        // Writing to memory cannot fail.
-        let _ = self.compose(cursor);
+        self.compose(cursor);
         if self.bytes.is_empty() {
             return Ok(0);
         }
@@ -155,31 +153,32 @@ impl<S: FrameSink> Screen<S> {
         Ok(self.bytes.len())
     }
 
-    fn compose(&mut self, cursor: Option<Position>) -> io::Result<()> {
+    fn compose(&mut self, cursor: Option<Position>) {
         let out = &mut self.bytes;
         if self.contents == TerminalContents::Lost {
             self.shown.reset();
         }
         let mut changes = self.shown.diff_iter(&self.next).peekable();
         if changes.peek().is_none() && self.contents == TerminalContents::Known && cursor == self.cursor {
-            return Ok(());
+            return;
         }
-        queue!(out, BeginSynchronizedUpdate)?;
+        out.extend(BEGIN_SYNCHRONIZED_OUTPUT);
         if self.contents == TerminalContents::Lost {
-            let plain = SetAttribute(crossterm::style::Attribute::Reset);
-            queue!(out, Hide, plain, ResetColor, Clear(ClearType::All))?;
+            out.extend([HIDE_CURSOR, CLEAR].concat());
         } else if self.cursor.is_some() && changes.peek().is_some() {
-            queue!(out, Hide)?;
+            out.extend(HIDE_CURSOR);
         }
         if changes.peek().is_some() {
             ansi::write(out, changes);
         }
         match cursor {
-            Some(at) => queue!(out, MoveTo(at.x, at.y), Show)?,
-            None if self.cursor.is_some() => queue!(out, Hide)?,
+            Some(at) => {
+                out.extend([format!("\x1b[{};{}H", at.y + 1, at.x + 1).as_bytes(), SHOW_CURSOR].concat())
+            }
+            None if self.cursor.is_some() => out.extend(HIDE_CURSOR),
             None => {}
         }
-        queue!(out, EndSynchronizedUpdate)
+        out.extend(END_SYNCHRONIZED_OUTPUT);
     }
 }
 

@@ -160,7 +160,7 @@ impl Ui {
                 self.edit(action, snapshot)?
             }
             Copy => self.copy(snapshot)?,
-            CopyCommand => self.copy_command(snapshot)?,
+            CopyCommand => self.copy_run(snapshot)?,
             Record => vec![Effect::ToggleRecording],
             Save => vec![Effect::SaveSession],
             Resume => vec![Effect::Resume],

@@ -10,6 +10,10 @@ use crate::{
     lab::{ActorHandle, LaboratoryRequest, Snapshot},
     scenario::Scenario,
     sentences::Refusal,
+    system::{
+        IS_WEB_PAGE,
+        events::{KeyCode, KeyEvent},
+    },
     terminal::{
         backdrop::BackgroundQuery,
         clipboard,
@@ -238,7 +242,8 @@ impl App {
                 Ok(())
             }
             Effect::Copy { what, text } => copy_to_clipboard(&text).map(|()| {
-                self.ui.status.show(format!("copied {what}, if the terminal allows it"));
+                let owner = if IS_WEB_PAGE { "browser" } else { "terminal" };
+                self.ui.status.show(format!("copied {what}, if the {owner} allows it"));
             }),
             Effect::Mouse(mouse) => guard::set_mouse(mouse).map_err(|error| error.to_string()),
             Effect::Suspend => guard::suspend().map_err(|error| error.to_string()),
@@ -302,14 +307,14 @@ fn now() -> Instant {
 }
 
 /// F12 panics in debug builds if the environment asks for it: a test shows that the program then restores the terminal.
-fn panic_if_requested(key: crossterm::event::KeyEvent) {
+fn panic_if_requested(key: KeyEvent) {
     let is_requested = cfg!(debug_assertions)
-        && key.code == crossterm::event::KeyCode::F(12)
+        && key.code == KeyCode::F(12)
         && std::env::var_os("LAGGARD_TEST_PANIC").is_some();
     assert!(!is_requested, "a panic was asked for");
 }
 
-pub(super) fn on_key(ui: &mut Ui, key: crossterm::event::KeyEvent, snapshot: &Snapshot) -> Vec<Effect> {
+pub(super) fn on_key(ui: &mut Ui, key: KeyEvent, snapshot: &Snapshot) -> Vec<Effect> {
     panic_if_requested(key);
     let layer = ui.layer();
     let action = lookup(layer, key);

@@ -7,6 +7,8 @@
 //!                                                      cluster                 one line a replica
 //!                                                      events                  events
 //! ```
+//!
+//! From 40×28 on, a narrow and tall screen has the layout of 80×24, with the cards below each other.
 
 use ratatui::{
     buffer::{Buffer, Cell},
@@ -30,8 +32,8 @@ use super::{
     views::{Dock, cluster_with_partitions, definition},
 };
 
-/// A smaller terminal shows a single line.
-const MIN_SIZE: (u16, u16) = (60, 18);
+/// A terminal needs one of these sizes: wide and low, or narrow and tall as a phone. A smaller one shows a single line.
+const MIN_SIZES: [(u16, u16); 2] = [(60, 18), (40, 28)];
 /// From this height on, a view without the cluster has a row about the cluster.
 const SITUATION_MIN_HEIGHT: u16 = 22;
 
@@ -43,9 +45,10 @@ pub fn draw(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Pos
     let (theme, shapes) = (ui.theme, ui.assign_shapes(snapshot));
     let paint = &mut Painter { buffer, theme: &theme, glyphs: ui.glyphs, shapes: &shapes };
     ui.frame = LastFrame { size: area.as_size(), columns: ui.frame.columns, ..LastFrame::default() };
-    if area.width < MIN_SIZE.0 || area.height < MIN_SIZE.1 {
-        let ((width, height), Rect { width: own_width, height: own_height, .. }) = (MIN_SIZE, area);
-        let text = format!("laggard needs {width}x{height}; this is {own_width}x{own_height}");
+    if MIN_SIZES.iter().all(|(width, height)| area.width < *width || area.height < *height) {
+        let [wide, tall, own] = [MIN_SIZES[0], MIN_SIZES[1], (area.width, area.height)]
+            .map(|(width, height)| format!("{width}x{height}"));
+        let text = format!("laggard needs {wide} or {tall}; this is {own}");
         paint.line(area, 0, &Line::from(text));
         return None;
     }
@@ -130,7 +133,7 @@ fn draw_overlays(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) -> O
     panels::draw_summary_page(paint, Rect { height: area.height - 1, ..area }, ui, snapshot);
     // The status line stays visible.
     let below = if ui.is_big() { 1 } else { 2 };
-    panels::draw_question(paint, Rect { height: area.height - below, ..area }, ui);
+    ui.frame.choices = panels::draw_question(paint, Rect { height: area.height - below, ..area }, ui);
     let cursor = panels::draw_overlay(paint, Rect { height: area.height - 1, ..area }, ui, snapshot);
     if let Some(problem) = ui.status.warnings.first().filter(|_| ui.export.is_none()) {
         ui.frame.hints = panels::draw_warning(paint, RemainingArea(area).take_bottom(1), problem, ui.layer());

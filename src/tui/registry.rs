@@ -7,7 +7,7 @@ mod table;
 
 use std::fmt::Write;
 
-use crossterm::event::KeyEvent;
+use crate::system::events::KeyEvent;
 
 use keys::KeyPress;
 pub use keys::{ActionGroup, HintVisibility, KeyChord, KeymapLayer};

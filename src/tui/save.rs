@@ -28,7 +28,7 @@ use crate::{
     base::RunPosition,
     lab::{SharedCommandLog, Snapshot, check_step_limit, decode_session, encode_session, last_line},
     scenario::Scenario,
-    system::{has_exited, user_folder},
+    system::{has_exited, process_id, user_folder},
     terminal::{
         cast::{AsciicastVersion, AsciicastWriter},
         svg,
@@ -319,7 +319,7 @@ impl SessionAutosave {
 
 /// A new file for this process. An earlier process may have had the same number.
 fn unused_path(folder: &Path) -> PathBuf {
-    let process = std::process::id();
+    let process = process_id();
     let name = |more: u32| folder.join(format!("session-{process}{}.yaml", "+".repeat(more as usize)));
     (0..64).map(name).find(|path| !path.exists()).unwrap_or_else(|| name(64))
 }
@@ -344,7 +344,7 @@ fn find_interrupted(folder: &Path) -> Option<InterruptedSession> {
 fn is_orphan(name: &str) -> bool {
     let process = name.strip_prefix("session-").and_then(|name| name.strip_suffix(".yaml"));
     let process = process.and_then(|number| number.trim_end_matches('+').parse().ok());
-    process.is_some_and(|process| process == std::process::id() || has_exited(process))
+    process.is_some_and(|process| process == process_id() || has_exited(process))
 }
 
 #[cfg(test)]

@@ -46,7 +46,7 @@ use std::{mem, sync::Arc};
 use crate::{
     base::NodeId,
     classroom::participants::Classroom,
-    lab::{LaboratoryRequest, Snapshot, StepFocus},
+    lab::{LaboratoryRequest, RunLink, Snapshot, StepFocus},
     sentences::Refusal,
     terminal::theme::{Glyphs, ShapeAssignment, Theme},
 };
@@ -158,8 +158,8 @@ impl Ui {
 
     #[must_use]
     pub fn with_preset(self, name: &str) -> Self {
-        // `-` was read from a pipe and cannot be read again.
-        Self { preset: Some(name.to_owned()).filter(|name| name != "-"), ..self }
+        // `-` was read from a pipe and cannot be read again. A link is too long for a name.
+        Self { preset: Some(name.to_owned()).filter(|name| name != "-" && !RunLink::is_link(name)), ..self }
     }
 
     /// Shows an imported history in place of a run.

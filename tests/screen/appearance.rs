@@ -151,6 +151,8 @@ fn the_mouse_is_given_back_and_taken_by_the_palette() {
 fn y_hands_the_chosen_line_to_the_terminal() {
     let mut pty = start(with(&["quorum"]), 80, 24);
     pty.send("Y");
+    pty.wait_text("Share this run");
+    pty.send("\r");
     pty.wait_text("copied the command");
     // laggard quorum --seed
     pty.wait("the request", |terminal| says(terminal, "\x1b]52;c;bGFnZ2FyZCBxdW9ydW0gLS1zZWVk"));

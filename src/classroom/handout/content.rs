@@ -5,18 +5,24 @@ use std::sync::Arc;
 use crate::{
     base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimTime},
     classroom::{course::lesson_name, participants::AnswerState},
-    lab::{self, EventLine, LessonPrompt, Narrator, RunPlayback, RunReport, Snapshot, StepFocus, outcome},
+    lab::{
+        self, EventLine, LessonPrompt, Narrator, RunLink, RunPlayback, RunReport, Snapshot, StepFocus,
+        outcome,
+    },
     scenario::{PredictionChoice, Scenario, StepAction, file::Lesson},
     tui::shell_quote,
 };
 
-/// How to open the preset from the command line.
+/// How to open the preset from the command line and in the web page.
 #[derive(Debug, Clone, Default)]
 pub struct PresetReference {
     /// None for a preset from standard input.
     pub preset: Option<String>,
     /// The number of a lesson of the course, from 1.
     pub lesson: Option<usize>,
+    /// The address of the web page, and the link that opens the run there.
+    pub page: String,
+    pub link: RunLink,
 }
 
 /// A finished run and its narration.

@@ -12,7 +12,9 @@ use crate::{
     tui::plate::{render_cluster, render_comparison},
 };
 
-use super::content::{AnsweredQuestion, HandoutContent, HandoutItem, NarrationLine, RunMoment};
+use super::content::{
+    AnsweredQuestion, HandoutContent, HandoutItem, NarrationLine, PresetReference, RunMoment,
+};
 
 /// The sheet for the class: each question with its picture and the sentences that lead to it. A story without questions has
 /// all its sentences and pictures.
@@ -101,7 +103,10 @@ fn question_text(number: u32, question: &AnsweredQuestion) -> String {
 }
 
 fn rerun_section(content: &HandoutContent) -> String {
-    let mut text = format!("## Do it yourself\n\nThe same seed, {}, gives the same run.\n", content.seed.0);
+    let (PresetReference { page, link, .. }, seed) = (&content.reference, content.seed.0);
+    let mut text = format!(
+        "## Do it yourself\n\n[Play it in your browser](<{page}{link}>). The same seed, {seed}, gives the same run.\n"
+    );
     let commands = content.commands();
     if !commands.is_empty() {
         text += "\n```sh\n";

@@ -239,7 +239,10 @@ impl<'a> HandoutPage<'a> {
 
     fn footer(&self) -> String {
         let seed = self.content.seed.0;
-        let mut text = format!("<h2>Do it yourself</h2><p>The same seed, {seed}, gives the same run.</p>");
+        let link = escape_xml(&format!("{}{}", self.content.reference.page, self.content.reference.link));
+        let mut text = format!(
+            "<h2>Do it yourself</h2><p><a href=\"{link}\">Play it in your browser</a>. The same seed, {seed}, gives the same run.</p>"
+        );
         let commands = self.content.commands().into_iter();
         // `escape_xml` would take the line breaks away.
         let commands: Vec<String> =

@@ -10,11 +10,6 @@ use rustix::{
 
 use crate::system::notice::MouseCapture;
 
-/// Presses, drags and the wheel in SGR coordinates. Bare motion would wake an idle program.
-const MOUSE_ON: &[u8] = b"\x1b[?1000h\x1b[?1002h\x1b[?1006h";
-
-const MOUSE_OFF: &[u8] = b"\x1b[?1006l\x1b[?1003l\x1b[?1002l\x1b[?1000l";
-
 /// The terminal's keyboard, even if standard input is a file.
 #[derive(Debug)]
 pub(crate) struct TerminalReader(OwnedFd);
@@ -63,7 +58,7 @@ pub(crate) fn plain_output_reason() -> Option<String> {
 }
 
 pub(crate) fn set_mouse(mouse: MouseCapture) -> io::Result<()> {
-    write_to_terminal(if mouse == MouseCapture::On { MOUSE_ON } else { MOUSE_OFF })
+    write_to_terminal(mouse.escape_sequence())
 }
 
 /// True if the terminal takes bytes within 200 ms.

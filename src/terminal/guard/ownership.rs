@@ -7,10 +7,12 @@ use std::{
     time::Duration,
 };
 
-use crossterm::terminal::{disable_raw_mode, enable_raw_mode};
 use thiserror::Error;
 
-use crate::system::{self, MouseCapture, TerminalHooks, can_suspend, is_writable, write_to_terminal};
+use crate::system::{
+    self, MouseCapture, TerminalHooks, can_suspend, disable_raw_mode, enable_raw_mode, is_writable,
+    write_to_terminal,
+};
 
 /// The standard library's exit status after a panic.
 const PANIC_EXIT_CODE: i32 = 101;

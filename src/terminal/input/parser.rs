@@ -14,7 +14,7 @@
 
 use std::{collections::VecDeque, mem, str, time::Duration};
 
-use crossterm::event::{KeyCode, KeyModifiers};
+use crate::system::events::{KeyCode, KeyModifiers};
 
 use super::{
     InputEvent,

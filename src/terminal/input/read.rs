@@ -1,15 +1,15 @@
-//! The stream of input events, and the thread that reads the terminal.
+//! The stream of input events.
 
-use std::{io, thread, time::Duration};
+use std::{io, time::Duration};
 
 use ratatui::layout::Size;
 use tokio::{
-    sync::mpsc::{Receiver, Sender, UnboundedReceiver, channel},
+    sync::mpsc::{Receiver, UnboundedReceiver, channel},
     time::Instant,
 };
 
 use crate::{
-    system::{SignalEvent, TerminalReader, TerminationSignal},
+    system::{SignalEvent, TerminalReader, TerminationSignal, forward_input, terminal_size},
     terminal::guard::{self, TerminalGuard},
 };
 
@@ -48,7 +48,7 @@ impl InputStream {
     pub fn start(guard: &mut TerminalGuard) -> io::Result<Self> {
         let keyboard = TerminalReader::open()?;
         let (sender, bytes) = channel(READ_AHEAD);
-        thread::Builder::new().name("keys".into()).spawn(move || read(&keyboard, &sender))?;
+        forward_input(move || keyboard.read(CHUNK), sender)?;
         Ok(Self {
             bytes,
             signals: guard.take_signals(),
@@ -112,7 +112,7 @@ impl InputStream {
 
 /// The terminal's size; 80×24 if the terminal does not know.
 pub fn size() -> Size {
-    match crossterm::terminal::size() {
+    match terminal_size() {
         Ok((width, height)) if width > 0 && height > 0 => Size::new(width, height),
         _ => UNKNOWN_SIZE,
     }
@@ -144,11 +144,4 @@ pub(crate) async fn sleep_until(instant: Option<Instant>) {
 #[expect(clippy::disallowed_methods, reason = "how long the terminal takes; it never reaches the simulation")]
 fn now() -> Instant {
     Instant::now()
-}
-
-/// Reads until the terminal or the program ends.
-fn read(keyboard: &TerminalReader, sender: &Sender<Vec<u8>>) {
-    while let Some(bytes) = keyboard.read(CHUNK)
-        && sender.blocking_send(bytes).is_ok()
-    {}
 }

@@ -11,10 +11,12 @@
 
 use std::str;
 
-use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Size;
 
-use crate::system::TerminationSignal;
+use crate::{
+    system::TerminationSignal,
+    system::events::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind},
+};
 
 use ParseStatus::{Complete, Incomplete, Invalid};
 
@@ -151,7 +153,7 @@ fn mouse_event([code, x, y]: [u16; 3], end: u8) -> Option<InputEvent> {
 
 fn modifiers([shift, alt, control]: [bool; 3]) -> KeyModifiers {
     let held = [(shift, KeyModifiers::SHIFT), (alt, KeyModifiers::ALT), (control, KeyModifiers::CONTROL)];
-    held.into_iter().filter(|(held, _)| *held).map(|(_, modifier)| modifier).collect()
+    held.into_iter().filter(|(held, _)| *held).fold(KeyModifiers::NONE, |all, (_, modifier)| all | modifier)
 }
 
 pub(super) const ESC: u8 = 0x1B;

@@ -1,13 +1,16 @@
-//! Copies to the clipboard: the selection, or the command line that begins the run again.
+//! Copies to the clipboard: the selection, or the link or command line that opens the run again.
 
 use crate::{
-    lab::{CommandSource, Snapshot},
+    lab::{CommandSource, RunLink, Snapshot},
     sentences::Refusal,
+    system::IS_WEB_PAGE,
     tui::{
-        ui::{ActionResult, Effect, FilterList, Overlay, SidePanel, Ui},
+        ui::{ActionResult, Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui},
         views::definition,
     },
 };
+
+const LINK: &str = "the link to this moment";
 
 impl Ui {
     pub(super) fn copy(&mut self, snapshot: &Snapshot) -> ActionResult {
@@ -27,20 +30,26 @@ impl Ui {
         (definition(self.view).copy)(self, snapshot)
     }
 
-    pub(super) fn copy_command(&mut self, snapshot: &Snapshot) -> ActionResult {
-        if let Err(why) = snapshot.command_log.first(0) {
-            return Err(Refusal::NotRepeatable(why.to_string()));
+    /// In a page, copies the link to this moment. In a terminal, offers it beside the command line.
+    pub(super) fn copy_run(&mut self, snapshot: &Snapshot) -> ActionResult {
+        let link = RunLink::to_moment(snapshot).map_err(Refusal::NotRepeatable)?;
+        let address = format!("{}{link}", self.options.page);
+        if IS_WEB_PAGE {
+            return Ok(vec![Effect::Copy { what: LINK.into(), text: address }]);
         }
-        let by_hand = snapshot.command_log.iter().take(snapshot.commands.0);
-        let by_hand = by_hand
-            .filter(|entry| !matches!(entry.cause, CommandSource::Program | CommandSource::Script(_)))
-            .count();
-        if by_hand > 0 {
-            return Err(Refusal::CommandsByHand(by_hand));
-        }
-        let preset = self.preset.as_ref().ok_or(Refusal::NoPresetName)?;
-        let text = format!("laggard {} --seed {}", shell_quote(preset), snapshot.seed.0);
-        Ok(vec![Effect::Copy { what: "the command that begins this run again".into(), text }])
+        let mut given = snapshot.command_log.iter().take(snapshot.commands.0);
+        let by_hand = given.any(|entry| matches!(entry.cause, CommandSource::Key(_)));
+        let (what, command) = match self.preset.as_deref().filter(|_| !by_hand) {
+            Some(preset) => (
+                "the command that begins this run again",
+                format!("laggard {} --seed {}", shell_quote(preset), snapshot.seed.0),
+            ),
+            None => ("the command that opens this moment", format!("laggard '{link}'")),
+        };
+        let entry =
+            |label, what: &'static str, text| ListEntry::new(ListChoice::Copy(what, text), label, what);
+        Ok(self
+            .open_list(ListKind::Copy, vec![entry("command", what, command), entry("link", LINK, address)]))
     }
 }
 

@@ -1,11 +1,12 @@
-//! Clicks select a card or press a key hint. The wheel scrolls.
+//! Clicks select a card, mark an answer or press a key hint. The wheel scrolls.
 
-use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Position;
 
 use crate::{
     lab::Snapshot,
+    system::events::{MouseButton, MouseEvent, MouseEventKind},
     tui::{
+        registry::Action,
         timebar,
         ui::{Effect, Overlay, Ui, View},
         views::definition,
@@ -27,6 +28,10 @@ impl Ui {
     fn on_click(&mut self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
         if let Some(action) = self.frame.action_at(at) {
             return self.on_action(action, snapshot);
+        }
+        let choice = (0..).zip(&self.frame.choices).find(|(_, row)| row.contains(at));
+        if let Some((index, _)) = choice.filter(|_| matches!(self.overlay, Overlay::Question)) {
+            return self.on_action(Action::Answer(index), snapshot);
         }
         if self.overlay.is_open() {
             return Vec::new();

@@ -197,6 +197,9 @@ impl Ui {
             (_, Some(ListChoice::Promotion(method))) => return Ok(self.promote_by(method, snapshot)),
             (_, Some(ListChoice::PartitionEdit(edit))) => return self.edit_partition(edit, list, snapshot),
             (_, Some(ListChoice::Candidate(chosen))) => return Ok(self.compare_with(&chosen)),
+            (_, Some(ListChoice::Copy(what, text))) => {
+                return Ok(vec![Effect::Copy { what: what.into(), text }]);
+            }
             (_, Some(ListChoice::Name(name))) => return Ok(vec![Effect::OpenPreset(name)]),
             (_, Some(ListChoice::ResumeLesson(lesson, step))) => {
                 let request = LaboratoryRequest::RunScriptTo(step);

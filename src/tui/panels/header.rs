@@ -24,6 +24,8 @@ const MIN_TITLE_WIDTH: usize = 5;
 /// Room for the short form of a script's progress: `n (12/28)`.
 const MIN_PROGRESS_WIDTH: usize = 12;
 const MAX_ADVICE_ROWS: u16 = 4;
+/// Below this width a sentence may take two more rows.
+const NARROW_WIDTH: u16 = 60;
 
 /// Title, clock and settings. On a narrow screen the title is left out first, then the last settings.
 pub(crate) fn draw_header(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
@@ -135,7 +137,9 @@ pub(crate) fn advice_rows(area: Rect, ui: &Ui, snapshot: &Snapshot) -> u16 {
     };
     let reserved = texts.map(needed).max().unwrap_or(0).min(reserved);
     let now = coach::narration(ui, snapshot).map_or(0, |narration| needed(&narration.text));
-    reserved.max(now).clamp(min, MAX_ADVICE_ROWS)
+    let (min, max) =
+        if area.width < NARROW_WIDTH { (3, MAX_ADVICE_ROWS + 2) } else { (min, MAX_ADVICE_ROWS) };
+    reserved.max(now).clamp(min, max)
 }
 
 /// The rows that a text of the script takes.

@@ -50,6 +50,7 @@ fn list_title(paint: &Painter<'_>, kind: ListKind, ui: &Ui, snapshot: &Snapshot)
         ListKind::MessageFault => "What becomes of the message?",
         ListKind::PartitionSides => "A partition: Enter moves a replica, or begins it",
         ListKind::Compare => "Side by side, on one clock: Enter chooses",
+        ListKind::Copy => "Share this run: Enter copies",
         ListKind::Palette => "Everything, by name: type, Enter",
         ListKind::Session => {
             let client =

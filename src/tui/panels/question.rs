@@ -71,9 +71,9 @@ pub(crate) fn question_rows(ui: &Ui, width: u16) -> u16 {
     QuestionPanel::of(ui, width).map_or(0, |panel| panel.rows())
 }
 
-/// Draws the question at the bottom of `area`.
-pub(crate) fn draw_question(paint: &mut Painter<'_>, area: Rect, ui: &Ui) {
-    let Some(panel) = QuestionPanel::of(ui, area.width) else { return };
+/// Draws the question at the bottom of `area`. Returns the rows of its choices while a click can mark one.
+pub(crate) fn draw_question(paint: &mut Painter<'_>, area: Rect, ui: &Ui) -> Vec<Rect> {
+    let Some(panel) = QuestionPanel::of(ui, area.width) else { return Vec::new() };
     let height = panel.rows().min(area.height);
     let area = Rect { y: area.bottom() - height, height, ..area };
     paint.clear(area);
@@ -84,6 +84,8 @@ pub(crate) fn draw_question(paint: &mut Painter<'_>, area: Rect, ui: &Ui) {
     let below = panel.below.iter().map(|(text, role)| paint.span_line(format!(" {text}"), *role));
     let lines: Vec<Line<'_>> = text.chain(choices).chain(below).collect();
     paint.lines(Rect { y: area.y + 1, height: height.saturating_sub(1), ..area }, &lines);
+    let choices = if ui.question.is_open() { panel.question.choices.len() } else { 0 };
+    area.rows().skip(1 + panel.text.len()).take(choices).collect()
 }
 
 /// `▸[b] ▲ green        ▮▮▮▮▮▮ 6`: a choice with its votes. The correct one gets a mark when it is known.

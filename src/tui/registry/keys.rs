@@ -2,9 +2,10 @@
 
 use std::fmt;
 
-use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
-
-use crate::terminal::choices::choices;
+use crate::{
+    system::events::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers},
+    terminal::choices::choices,
+};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeyChord {
@@ -44,8 +45,9 @@ impl fmt::Display for KeyChord {
             Self::Key(KeyCode::Char(' ')) => out.write_str("Space"),
             Self::Key(KeyCode::Char(character)) => write!(out, "{character}"),
             Self::Key(KeyCode::BackTab) => out.write_str("S-Tab"),
-            Self::Key(code @ (KeyCode::PageUp | KeyCode::PageDown)) => write!(out, "{code:?}"),
-            Self::Key(code) => write!(out, "{code}"),
+            Self::Key(KeyCode::Delete) => out.write_str("Del"),
+            Self::Key(KeyCode::F(number)) => write!(out, "F{number}"),
+            Self::Key(code) => write!(out, "{code:?}"),
             Self::Control(letter) => write!(out, "Ctrl-{}", letter.to_ascii_uppercase()),
             Self::Range(first, last) => write!(out, "{first}-{last}"),
         }

@@ -1,11 +1,12 @@
 //! Every action once: name, group, keys, hint and sentence. Help lists the actions of a group in this order, and the line of
 //! hints has room for the first ones.
 
-use crossterm::event::KeyCode::{
-    BackTab, Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right, Tab, Up,
+use crate::{
+    system::events::KeyCode::{
+        BackTab, Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right, Tab, Up,
+    },
+    tui::views::View,
 };
-
-use crate::tui::views::View;
 
 use super::keys::{
     ActionGroup, HintVisibility,
@@ -212,8 +213,8 @@ actions! {
         "The big mode for projectors, or back: sentences, answers and values in large letters, one view at a time.",
     Copy "copy" Program Hidden "copy", Main History: key('y'); Choice Help: Control('y') =>
         "Copy what is chosen to the terminal's clipboard: the explanation, the replica's line, the event or operation; in a list, its line.",
-    CopyCommand "copy-command" Program Hidden "copy command", Main: key('Y') =>
-        "Copy the command line that begins this run again.",
+    CopyCommand "copy-command" Program Hidden "share", Main: key('Y') =>
+        "Copy the link to this moment, or a command line that opens the run again.",
     Palette "palette" Program Hidden "palette", Main: key(':'), Control('p') =>
         "Find anything by its name: actions, views, themes, presets.",
     OpenPreset "open-preset" Program Hidden "presets" also "load", Main: Control('o') =>

@@ -112,9 +112,9 @@ fn a_terminal_too_small_has_one_plain_line_in_every_theme() {
     for kind in ThemeKind::ALL {
         stage.theme(kind, ColourDepth::True);
         for (width, height, line) in [
-            (59, 17, "laggard needs 60x18; this is 59x17"),
-            (60, 17, "laggard needs 60x18; this is 60x17"),
-            (59, 60, "laggard needs 60x18; this is 59x60"),
+            (59, 17, "laggard needs 60x18 or 40x28; this is 59x17"),
+            (60, 17, "laggard needs 60x18 or 40x28; this is 60x17"),
+            (59, 27, "laggard needs 60x18 or 40x28; this is 59x27"),
             (20, 1, "laggard needs 60x18…"),
         ] {
             let buffer = stage.buffer(width, height);

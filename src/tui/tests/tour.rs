@@ -7,7 +7,7 @@ use crate::{
 
 use super::stage::Stage;
 
-const SIZES: [(u16, u16); 4] = [(60, 18), (80, 24), (120, 36), (200, 55)];
+const SIZES: [(u16, u16); 5] = [(40, 28), (60, 18), (80, 24), (120, 36), (200, 55)];
 /// More presses without getting on, and something waits in vain.
 const PATIENCE: usize = 60;
 

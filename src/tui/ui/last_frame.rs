@@ -22,6 +22,8 @@ pub(crate) struct LastFrame {
     /// By replica.
     pub(crate) cards: Vec<Rect>,
     pub(crate) hints: Vec<(Rect, Action)>,
+    /// The choices of an open question.
+    pub(crate) choices: Vec<Rect>,
     pub(crate) views: Vec<(Rect, View)>,
     pub(crate) lanes: Option<LaneLayout>,
     pub(crate) timebar: Option<TimeScale>,

@@ -47,6 +47,8 @@ pub(crate) enum ListChoice {
     Mouse(MouseCapture),
     Cast(AsciicastVersion),
     Candidate(ComparisonCandidate),
+    /// What is copied, and its text.
+    Copy(&'static str, String),
     /// A term of the glossary: choosing it does nothing.
     Term(&'static GlossaryTerm),
     /// Cannot be selected.

@@ -4,6 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use crate::{
     lab::ServerInfo,
+    system::{FRAME_INTERVAL, IS_WEB_PAGE},
     terminal::{cast::AsciicastVersion, choices::choices, guard::MouseCapture},
 };
 
@@ -22,6 +23,8 @@ pub struct UiOptions {
     pub server: Option<Arc<ServerInfo>>,
     /// The lessons in their order, as the command line names them.
     pub course: Arc<[String]>,
+    /// The address of the web page that links open.
+    pub page: String,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, clap::ValueEnum)]
@@ -56,6 +59,9 @@ choices! {
 impl Motion {
     pub fn doc(self) -> &'static str {
         match self {
+            Self::Full if IS_WEB_PAGE => {
+                "a picture for each frame of the display while messages are under way"
+            }
             Self::Full => "20 pictures a second while messages are under way",
             Self::Reduced => "at most 4 pictures a second, and one for each key",
             Self::Off => "a picture for each event and each key, none between",
@@ -65,7 +71,7 @@ impl Motion {
     /// `None` draws only events and keys.
     pub(crate) fn frame_interval(self) -> Option<Duration> {
         match self {
-            Self::Full => Some(Duration::from_millis(50)),
+            Self::Full => Some(FRAME_INTERVAL),
             Self::Reduced => Some(Duration::from_millis(250)),
             Self::Off => None,
         }

@@ -32,6 +32,8 @@ pub(crate) enum ListKind {
     PartitionSides,
     Palette,
     Compare,
+    /// The command line or the link of the run.
+    Copy,
 }
 
 impl Overlay {

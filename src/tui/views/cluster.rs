@@ -37,7 +37,8 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
             panels::draw_details_panel(paint, (rule, below), ui, snapshot);
         }
     }
-    if area.width < 80 || area.height < 16 {
+    // A narrow screen has cards if it is tall enough for them, as a phone is.
+    if area.height < if area.width < 80 { 20 } else { 16 } {
         draw_list(paint, rows.0, ui, snapshot);
     } else {
         cluster_with_partitions(paint, rows.0, ui, snapshot);
@@ -72,5 +73,8 @@ fn draw_list(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapsh
     for (row, index) in (0..rows.0.height).zip(first..count) {
         let line = cluster::summary_line(paint, (ui, snapshot), NodeId::at(index), area.width);
         paint.line(rows.0, row, &line);
+        // A click selects the replica. Those above the first line have no place.
+        ui.frame.cards.resize(index, Rect::default());
+        ui.frame.cards.push(Rect { y: rows.0.y + row, height: 1, ..rows.0 });
     }
 }

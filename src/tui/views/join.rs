@@ -16,6 +16,8 @@ use crate::{
     action::Command,
     classroom::participants::NameVisibility,
     lab::{ServerInfo, Snapshot},
+    sentences::Refusal,
+    system::IS_WEB_PAGE,
     terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, Span, bold, cells, wrap},
     tui::{
         letters::{PixelSize, draw_large_text},
@@ -77,9 +79,13 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui) {
     ui.views.join.selected = ui.views.join.selected.min(last);
     let Some(served) = ui.options.server.clone() else {
         let preset = ui.preset.as_deref().unwrap_or("PRESET");
-        let text = format!(
-            "Nobody can join yet. Begin like this, and phones find a QR code here: laggard --serve=lan {preset}"
-        );
+        let text = if IS_WEB_PAGE {
+            format!("Nobody can join: {}.", Refusal::NeedsNativeProgram("a class by phone"))
+        } else {
+            format!(
+                "Nobody can join yet. Begin like this, and phones find a QR code here: laggard --serve=lan {preset}"
+            )
+        };
         return paint.paragraph((area, 0), 1, &text, ColourRole::Text);
     };
     let mut beside = RemainingArea(area);

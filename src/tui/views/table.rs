@@ -1,8 +1,9 @@
 //! The only list of all views, in the order of `Tab`: description, name, state and key.
 
-use crossterm::event::KeyCode;
-
-use crate::tui::registry::{KeyChord, KeymapLayer};
+use crate::{
+    system::events::KeyCode,
+    tui::registry::{KeyChord, KeymapLayer},
+};
 
 /// `/// Description` above `Variant module "name" keeps TypeOfItsState key 'k',`. State and key are optional.
 macro_rules! each_view {

@@ -1,0 +1,112 @@
+// Runs laggard under WASI: gives it a terminal, a folder and a clock, and a turn whenever it may have work.
+
+import { Fd, PreopenDirectory, WASI, WASIProcExit, wasi } from "@bjorn3/browser_wasi_shim";
+
+// The program's time stands while the page is hidden or the laptop sleeps: between two turns at most this much passes.
+const MAX_GAP_MS = 250;
+// After input or output the program gets a turn with each frame for this long, and then one every IDLE_INTERVAL_MS.
+const BUSY_MS = 500;
+const IDLE_INTERVAL_MS = 200;
+const PANIC_STATUS = 101;
+
+// Standard input, output or error. Reading never waits.
+class Stream extends Fd {
+  typed = [];
+
+  constructor(filetype, onOutput) {
+    super();
+    Object.assign(this, { filetype, onOutput });
+  }
+
+  fd_fdstat_get() {
+    return { ret: 0, fdstat: new wasi.Fdstat(this.filetype, 0) };
+  }
+
+  fd_read(most) {
+    const next = this.typed.shift();
+    if (!next) return { ret: wasi.ERRNO_AGAIN, data: new Uint8Array() };
+    if (next.length > most) this.typed.unshift(next.subarray(most));
+    return { ret: 0, data: next.subarray(0, most) };
+  }
+
+  fd_write(data) {
+    this.onOutput(data.slice());
+    return { ret: 0, nwritten: data.length };
+  }
+}
+
+// `wasm` are the module's bytes. `onFile` gets each file that the program has written, once it is closed.
+// Returns the function that sends bytes to standard input.
+export async function startProgram(wasm, { args, env, onOutput, onFile, onExit }) {
+  let [passed, turnAt, busyAt] = [0, performance.now(), performance.now()];
+  let cancelTurn = () => {};
+  const show = (bytes) => {
+    busyAt = performance.now();
+    onOutput(bytes);
+  };
+  const terminal = new Stream(wasi.FILETYPE_CHARACTER_DEVICE, show);
+  // If standard error were a terminal, `run` and `check` would start a thread to report their progress.
+  const errors = new Stream(wasi.FILETYPE_REGULAR_FILE, show);
+  const folder = new PreopenDirectory(".", new Map());
+  const host = new WASI(["laggard", ...args], env, [terminal, terminal, errors, folder], { debug: false });
+  const imports = {
+    ...host.wasiImport,
+    clock_time_get(clock, precision, address) {
+      if (clock !== wasi.CLOCKID_MONOTONIC) return host.wasiImport.clock_time_get(clock, precision, address);
+      const nanoseconds = BigInt(Math.round((passed + performance.now() - turnAt) * 1e6));
+      new DataView(instance.exports.memory.buffer).setBigUint64(address, nanoseconds, true);
+      return 0;
+    },
+    fd_close(fd) {
+      const file = host.fds[fd]?.file;
+      for (const [name, entry] of folder.dir.contents) if (entry === file) onFile(name, file.data);
+      return host.wasiImport.fd_close(fd);
+    },
+  };
+  const { instance } = await WebAssembly.instantiate(wasm, { wasi_snapshot_preview1: imports });
+  host.initialize(instance);
+
+  const call = (exported) => {
+    try {
+      return exported();
+    } catch (error) {
+      if (error instanceof WASIProcExit) return error.code;
+      console.error(error);
+      return PANIC_STATUS;
+    }
+  };
+  let hasEnded = false;
+  const end = (status) => {
+    hasEnded = true;
+    onExit(status);
+  };
+  const turn = () => {
+    cancelTurn();
+    const now = performance.now();
+    [passed, turnAt] = [passed + Math.min(now - turnAt, MAX_GAP_MS), now];
+    const status = call(instance.exports.turn);
+    // A long turn is no gap, and the clock must not go back after it.
+    const done = performance.now();
+    [passed, turnAt] = [passed + done - turnAt, done];
+    if (status >= 0) return end(status);
+    if (done - busyAt < BUSY_MS || done - now > 5) {
+      const request = requestAnimationFrame(turn);
+      cancelTurn = () => cancelAnimationFrame(request);
+    } else {
+      const timer = setTimeout(turn, IDLE_INTERVAL_MS);
+      cancelTurn = () => clearTimeout(timer);
+    }
+  };
+  turnAt = performance.now();
+  const status = call(instance.exports.start);
+  [passed, turnAt] = [performance.now() - turnAt, performance.now()];
+  if (status === 0) turn();
+  else end(status);
+
+  return (bytes) => {
+    if (hasEnded) return;
+    terminal.typed.push(bytes);
+    busyAt = performance.now();
+    turn();
+  };
+}

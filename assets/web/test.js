@@ -1,0 +1,237 @@
+// The built page, tried as people use it. `.ci/web` builds it and runs `node --test assets/web/test.js`.
+// LAGGARD names the native program to compare with, CHROMIUM the browser, PICTURES a folder for screenshots.
+// Times are printed, never asserted.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { basename, delimiter, join } from "node:path";
+import { after, test } from "node:test";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { WASI } from "node:wasi";
+import { brotliCompressSync } from "node:zlib";
+import { chromium } from "playwright-core";
+
+const MAX_BYTES_UNTIL_FIRST_PICTURE = 2_000_000;
+// Only a test that fails waits this long.
+const PATIENCE_MS = 30_000;
+const LAPTOP = { viewport: { width: 1366, height: 700 } };
+const PHONE = { viewport: { width: 360, height: 660 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
+
+const root = fileURLToPath(new URL("../..", import.meta.url));
+const folder = join(root, "target/packages/web");
+const scratch = mkdtempSync(join(tmpdir(), "laggard-web-"));
+const wasmName = readdirSync(folder).find((name) => name.endsWith(".wasm"));
+const oneFile = pathToFileURL(join(folder, "laggard.html")).href;
+const native = (...args) => execFileSync(process.env.LAGGARD ?? join(root, "target/debug/laggard"), args, { maxBuffer: 1 << 28 });
+
+const packed = new Map(["index.html", wasmName].map((name) => [name, brotliCompressSync(readFileSync(join(folder, name)))]));
+const server = createServer((request, response) => {
+  const name = basename(request.url) || "index.html";
+  const type = name.endsWith(".html") ? "text/html" : "application/wasm";
+  if (!packed.has(name)) return response.writeHead(404).end();
+  response.writeHead(200, { "content-type": type, "content-encoding": "br" }).end(packed.get(name));
+});
+await new Promise((listening) => server.listen(0, "127.0.0.1", listening));
+const site = `http://localhost:${server.address().port}/`;
+
+const onPath = process.env.PATH.split(delimiter).flatMap((bin) => ["chromium", "chromium-browser", "google-chrome"].map((name) => join(bin, name)));
+const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? onPath.find(existsSync), args: ["--disable-gpu"] });
+after(async () => {
+  await browser.close();
+  server.close();
+  rmSync(scratch, { recursive: true });
+});
+
+// A page that fails its test if it reports an error. `requests` are all addresses that it has asked for.
+async function open(t, address, device = LAPTOP, prepare = async () => {}) {
+  const context = await browser.newContext({ ...device, permissions: ["clipboard-read", "clipboard-write"] });
+  const page = await context.newPage();
+  const [errors, requests] = [[], []];
+  page.setDefaultTimeout(PATIENCE_MS);
+  page.on("pageerror", (error) => errors.push(error.message));
+  page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
+  page.on("request", (request) => requests.push(request.url().split("#")[0]));
+  t.after(async () => {
+    await context.close();
+    assert.deepEqual(errors, []);
+  });
+  await prepare(await context.newCDPSession(page));
+  await page.goto(address);
+  const rows = page.locator(".xterm-rows > div");
+  const text = async () => (await rows.allTextContents()).join("\n").replaceAll("\u00a0", " ");
+  const shows = async (pattern) => {
+    await rows.filter({ hasText: pattern }).first().waitFor().catch(async () => assert.fail(`no ${pattern} in\n${await text()}`));
+    return text();
+  };
+  // The middle of a text on the screen.
+  const placeOf = async (wanted) => {
+    await shows(wanted);
+    return rows.filter({ hasText: wanted }).first().evaluate((row, wanted) => {
+      const walker = document.createTreeWalker(row, NodeFilter.SHOW_TEXT);
+      let offset = row.textContent.replaceAll("\u00a0", " ").indexOf(wanted) + (wanted.length >> 1);
+      while (walker.nextNode().length <= offset) offset -= walker.currentNode.length;
+      const range = new Range();
+      range.setStart(walker.currentNode, offset);
+      range.setEnd(walker.currentNode, offset + 1);
+      const { x, y, width, height } = range.getBoundingClientRect();
+      return [x + width / 2, y + height / 2];
+    }, wanted);
+  };
+  const picture = (name) => process.env.PICTURES && page.screenshot({ path: join(process.env.PICTURES, `${name}.png`) });
+  return { page, requests, text, shows, placeOf, picture, press: (key) => page.keyboard.press(key) };
+}
+
+test("every preset gives the same bytes natively and under Node", async () => {
+  const module = await WebAssembly.compile(readFileSync(join(folder, wasmName)));
+  const underNode = async (...args) => {
+    const file = join(scratch, "output");
+    const stdout = openSync(file, "w");
+    const host = new WASI({ version: "preview1", args: ["laggard", ...args], stdout });
+    const instance = await WebAssembly.instantiate(module, host.getImportObject());
+    host.initialize(instance);
+    assert.equal(instance.exports.start(), 0, args.join(" "));
+    closeSync(stdout);
+    return readFileSync(file);
+  };
+  const presets = native("list").toString().trim().split("\n").map((line) => line.split(" ")[0]);
+  assert.ok(presets.length > 40);
+  const commands = presets.flatMap((preset) => [["run", preset, "--json"], ["run", preset]]);
+  commands.push(["run", "quorum", "--why", "last-read"], ["export", "split-brain", "--format", "svg"], ["check", "lesson-histories"]);
+  for (const command of commands) assert.ok(native(...command).equals(await underNode(...command)), command.join(" "));
+});
+
+test("the first picture needs at most 2 MB", async (t) => {
+  const megabits30 = { offline: false, latency: 20, downloadThroughput: 30e6 / 8, uploadThroughput: 10e6 / 8 };
+  const { page, shows, requests } = await open(t, site, LAPTOP, (devtools) => devtools.send("Network.emulateNetworkConditions", megabits30));
+  await shows("CONVERGED");
+  const seconds = (await page.evaluate(() => performance.now())) / 1000;
+  const bytes = requests.reduce((sum, address) => sum + packed.get(basename(new URL(address).pathname) || "index.html").length, 0);
+  t.diagnostic(`${bytes} bytes (brotli); first picture after ${seconds.toFixed(2)} s at 30 Mbit/s`);
+  assert.ok(bytes <= MAX_BYTES_UNTIL_FIRST_PICTURE, `${bytes} bytes`);
+});
+
+for (const [name, device] of Object.entries({ laptop: LAPTOP, phone: PHONE })) {
+  test(`on a ${name}, w 2 r e show and explain a stale read, and a link leads back to that moment`, async (t) => {
+    const { page, shows, press, picture } = await open(t, site, device);
+    await shows("CONVERGED");
+    await picture(`${name}-start`);
+    for (const key of [" ", "w", "2", "r"]) await press(key);
+    await shows(/read blue at/);
+    await press("e");
+    await shows(/misses/);
+    await picture(`${name}-why`);
+    await press("Escape");
+    await press("ArrowRight");
+    await press("Y");
+    const before = await shows(/copied the link/);
+    const link = await page.evaluate(() => navigator.clipboard.readText());
+    assert.ok(link.startsWith(`${site}#favorite-color&v=`), link);
+
+    const other = await open(t, link, device);
+    const time = before.match(/t=\S+/)[0];
+    await other.shows(/STALE/);
+    assert.equal((await other.shows(/PAUSED/)).match(/t=\S+/)[0], time);
+    await other.picture(`${name}-link`);
+    await other.press("g");
+    await other.shows("CONVERGED");
+    assert.match(native("run", link).toString(), /1 reads \(1 stale\)/);
+  });
+}
+
+test("on a phone, the bar of keys and taps on cards and answers do it all", async (t) => {
+  const { page, shows, placeOf, picture } = await open(t, site, PHONE);
+  const key = (name) => page.getByRole("button", { name, exact: true }).tap();
+  await shows("CONVERGED");
+  await key("pause");
+  await key("write");
+  await page.touchscreen.tap(...(await placeOf("2 lima")));
+  await shows(/╔ 2 lima/);
+  await key("read");
+  await shows(/read blue at/);
+
+  await page.goto(`${site}#lesson quorum`);
+  await shows(/begin the lesson/);
+  await key("next");
+  await page.touchscreen.tap(...(await placeOf("[b]")));
+  await shows(/▸\[b\]/);
+  await picture("phone-question");
+  await key("next");
+  await shows(/as you said/);
+});
+
+test("the page in one file asks the network for nothing, and saves files as downloads", async (t) => {
+  const { page, shows, press, requests } = await open(t, `${oneFile}#split-brain`);
+  await shows("CONVERGED");
+  await press("w");
+  const saved = async (...keys) => {
+    const download = page.waitForEvent("download");
+    for (const key of keys) await press(key);
+    return (await download).path();
+  };
+  assert.match(native("run", await saved("s")).toString(), /wrote/);
+  const recording = readFileSync(await saved("Control+s", "r", "Control+s"), "utf8").trim().split("\n").map((line) => JSON.parse(line));
+  assert.ok(recording.length > 2);
+  assert.deepEqual(requests, [oneFile]);
+});
+
+test("a link carries a preset of one's own, and says if it is from another version or damaged", async (t) => {
+  const file = join(scratch, "own.yaml");
+  writeFileSync(file, "title: Grüße aus Köln\ndata: {city: Köln}\n");
+  const link = native("link", file, "--page", site).toString().trim();
+  assert.doesNotMatch(await (await open(t, link)).shows("Grüße aus Köln"), /version/);
+  await (await open(t, link.replace(/v=[^&]*/, "v=0.0.1"))).shows(/from version 0\.0\.1/);
+  await (await open(t, `${link}&moment=AAAA`)).shows(/damaged/);
+});
+
+test("a playable handout opens its lesson, and a handout links to it", async (t) => {
+  const [playable, handout] = [join(scratch, "laggard.html"), join(scratch, "handout.html")];
+  native("handout", "cap", "--playable", join(folder, "laggard.html"), "-o", playable);
+  await (await open(t, pathToFileURL(playable).href)).shows("CAP and PACELC");
+  native("handout", "lag", "--format", "html", "-o", handout);
+  const { page, shows } = await open(t, pathToFileURL(handout).href);
+  await page.getByRole("link", { name: "Play it in your browser" }).click();
+  await shows("Lag, and the time");
+});
+
+test("--linear is a log and a field that screen readers know", async (t) => {
+  const { page } = await open(t, `${site}#favorite-color`);
+  await page.getByRole("link", { name: /screen readers/ }).click();
+  const log = page.getByRole("log");
+  await log.getByText(/oslo/).first().waitFor();
+  await page.getByRole("textbox", { name: "Command" }).fill("write green");
+  await page.keyboard.press("Enter");
+  await log.getByText(/wrote.*green/).waitFor();
+});
+
+test("what needs the native program says so", async (t) => {
+  for (const words of ["serve quorum", "notes", "--serve=lan quorum"]) await (await open(t, `${site}#${words}`)).shows(/Install laggard/);
+  const { shows, press } = await open(t, site);
+  await shows("CONVERGED");
+  await press("J");
+  await shows(/Install laggard/);
+});
+
+test("messages move smoothly, and an idle page rests", async (t) => {
+  let devtools;
+  const { page, shows, press } = await open(t, site, LAPTOP, (session) => (devtools = session).send("Performance.enable", { timeDomain: "threadTicks" }));
+  const busy = async () => (await devtools.send("Performance.getMetrics")).metrics.find(({ name }) => name === "TaskDuration").value;
+  // Counts the frames of the display in which the screen has changed.
+  const pictures = (milliseconds) => page.evaluate((milliseconds) => new Promise((done) => {
+    let count = 0;
+    new MutationObserver(() => (count += 1)).observe(document.querySelector(".xterm-rows"), { childList: true, subtree: true });
+    setTimeout(() => done(count), milliseconds);
+  }), milliseconds);
+  await shows("CONVERGED");
+  await pictures(1_000);
+  const before = await busy();
+  assert.equal(await pictures(3_000), 0, "an idle page draws nothing");
+  const idle = ((await busy()) - before) / 3;
+  await press("w");
+  await press("g");
+  const moving = await pictures(1_000);
+  t.diagnostic(`${moving} pictures a second while messages move; idle: ${(idle * 100).toFixed(2)} % of a core`);
+  assert.ok(moving > 0);
+});

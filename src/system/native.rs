@@ -1,0 +1,46 @@
+//! What Unix and Windows share and a web page lacks: threads that may wait, and crossterm.
+
+use std::{
+    io::{self, BufRead as _},
+    ops::ControlFlow,
+    thread,
+    time::Duration,
+};
+
+pub(crate) use crossterm::event as events;
+pub(crate) use crossterm::terminal::{disable_raw_mode, enable_raw_mode, size as terminal_size};
+pub(crate) use std::process::id as process_id;
+use tokio::sync::mpsc::Sender;
+
+pub(crate) const IS_WEB_PAGE: bool = false;
+
+/// The time between two pictures while messages move. More would load a slow ssh connection.
+pub(crate) const FRAME_INTERVAL: Duration = Duration::from_millis(50);
+
+/// Sends the results of `read` to `sender` from now on, until the terminal or the program ends.
+pub(crate) fn forward_input(
+    read: impl Fn() -> Option<Vec<u8>> + Send + 'static,
+    sender: Sender<Vec<u8>>,
+) -> io::Result<()> {
+    let forward = move || {
+        while let Some(bytes) = read()
+            && sender.blocking_send(bytes).is_ok()
+        {}
+    };
+    thread::Builder::new().name("keys".into()).spawn(forward).map(drop)
+}
+
+/// Runs a screen, and returns its exit status.
+pub(crate) fn run_to_end(screen: impl Future<Output = u8> + 'static) -> io::Result<u8> {
+    Ok(tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(screen))
+}
+
+/// Passes each line of standard input to `on_line`, until that breaks or the input ends.
+pub(crate) fn for_each_line(mut on_line: impl FnMut(&[u8]) -> ControlFlow<()> + 'static) -> io::Result<()> {
+    for line in io::stdin().lock().split(b'\n') {
+        if on_line(&line?).is_break() {
+            break;
+        }
+    }
+    Ok(())
+}

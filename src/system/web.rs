@@ -1,0 +1,17 @@
+//! A web page, by WASI: xterm.js is the terminal, and there are no threads, signals or other processes. `assets/web` has the
+//! page's side.
+
+pub(crate) mod events;
+mod machine;
+mod terminal;
+mod turns;
+
+pub(crate) use machine::{
+    IS_WEB_PAGE, can_suspend, has_exited, process_id, suspend, watch_signals, write_private,
+};
+pub(crate) use terminal::{
+    FRAME_INTERVAL, TerminalReader, disable_raw_mode, enable_raw_mode, is_writable, plain_output_reason,
+    set_mouse, terminal_size, write_to_terminal,
+};
+pub use turns::run_turn;
+pub(crate) use turns::{for_each_line, forward_input, run_to_end};

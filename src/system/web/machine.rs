@@ -1,0 +1,36 @@
+//! A page is the only process of its machine, and gets no signals.
+
+use std::{fs, io, path::Path};
+
+use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
+
+use crate::system::notice::{SignalEvent, TerminalHooks};
+
+pub(crate) const IS_WEB_PAGE: bool = true;
+
+/// The standard library's function panics under WASI.
+pub(crate) fn process_id() -> u32 {
+    1
+}
+
+pub(crate) fn has_exited(process: u32) -> bool {
+    process != process_id()
+}
+
+pub(crate) fn write_private(path: &Path, text: &str) -> io::Result<()> {
+    fs::write(path, text)
+}
+
+pub(crate) fn can_suspend() -> bool {
+    false
+}
+
+pub(crate) fn suspend() -> io::Result<()> {
+    Err(io::ErrorKind::Unsupported.into())
+}
+
+/// A new size arrives with the keys, as an escape sequence.
+#[expect(clippy::unnecessary_wraps, reason = "it can fail on other systems")]
+pub(crate) fn watch_signals(_: TerminalHooks) -> io::Result<UnboundedReceiver<SignalEvent>> {
+    Ok(unbounded_channel().1)
+}

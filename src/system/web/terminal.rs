@@ -1,0 +1,64 @@
+//! Bytes from the keyboard and to the screen. The page connects both to standard input and output.
+
+#![expect(clippy::unnecessary_wraps, reason = "these functions can fail on other systems")]
+
+use std::{
+    env,
+    io::{self, Read as _, Write as _, stdin, stdout},
+    time::Duration,
+};
+
+use crate::system::notice::MouseCapture;
+
+/// The time between two pictures while messages move: a little less than a display's, so that each of its frames has one.
+pub(crate) const FRAME_INTERVAL: Duration = Duration::from_millis(12);
+
+#[derive(Debug)]
+pub(crate) struct TerminalReader;
+
+impl TerminalReader {
+    pub(crate) fn open() -> io::Result<Self> {
+        Ok(Self)
+    }
+
+    /// Returns at most `max_len` bytes without waiting; `None` if nothing has been typed.
+    #[expect(clippy::unused_self, reason = "it is a file on other systems")]
+    pub(crate) fn read(&self, max_len: usize) -> Option<Vec<u8>> {
+        let mut chunk = vec![0; max_len];
+        let count = stdin().read(&mut chunk).ok().filter(|count| *count > 0)?;
+        chunk.truncate(count);
+        Some(chunk)
+    }
+}
+
+pub(crate) fn plain_output_reason() -> Option<String> {
+    None
+}
+
+pub(crate) fn enable_raw_mode() -> io::Result<()> {
+    Ok(())
+}
+
+pub(crate) fn disable_raw_mode() -> io::Result<()> {
+    Ok(())
+}
+
+/// Columns and rows at the start.
+pub(crate) fn terminal_size() -> io::Result<(u16, u16)> {
+    let number = |name| env::var(name).ok()?.parse().ok();
+    number("COLUMNS").zip(number("LINES")).ok_or_else(|| io::ErrorKind::Unsupported.into())
+}
+
+pub(crate) fn set_mouse(mouse: MouseCapture) -> io::Result<()> {
+    write_to_terminal(mouse.escape_sequence())
+}
+
+pub(crate) fn is_writable() -> bool {
+    true
+}
+
+pub(crate) fn write_to_terminal(bytes: &[u8]) -> io::Result<()> {
+    let mut screen = stdout().lock();
+    screen.write_all(bytes)?;
+    screen.flush()
+}

@@ -1,0 +1,86 @@
+//! Links on the command line. `assets/web/test.js` opens them in the web page.
+
+use std::process::{Command, Output};
+
+use laggard::{
+    base::Seed,
+    lab::{
+        ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, LinkError, RunLink, StaleReadAction,
+    },
+    scenario::{Scenario, builtin_presets},
+};
+
+fn laggard(arguments: &[&str]) -> Output {
+    Command::new(env!("CARGO_BIN_EXE_laggard"))
+        .args(arguments)
+        .env_remove("LAGGARD_PAGE")
+        .output()
+        .expect("a program")
+}
+
+fn laboratory(scenario: Scenario, seed: Seed, request: LaboratoryRequest) -> Laboratory {
+    let options =
+        LaboratoryOptions { seed, first_stale_read: StaleReadAction::Ignore, clock: ClockState::Stopped };
+    let mut laboratory = Laboratory::opened(scenario.into(), options);
+    drop(laboratory.handle(request));
+    drop(laboratory.run_to_completion(1_000, usize::MAX, |_| ()));
+    laboratory
+}
+
+fn link_into_the_story(name: &str, seed: Seed) -> (Laboratory, String) {
+    let scenario = Scenario::find(name).expect("built in");
+    let half = LaboratoryRequest::RunScriptTo(scenario.script.len().div_ceil(2));
+    let mut shared = laboratory(scenario, seed, half);
+    let link = RunLink::to_moment(&shared.snapshot()).unwrap_or_else(|why| panic!("{name}: {why}"));
+    (shared, link.to_string())
+}
+
+#[test]
+fn the_link_of_a_moment_opens_that_moment_of_every_preset() {
+    for (seed, (name, _)) in (0..).map(Seed).zip(builtin_presets()) {
+        let (mut shared, link) = link_into_the_story(name, seed);
+        let parsed = RunLink::parse(&link).expect("a link");
+        assert_eq!(parsed.words, [name], "a built-in preset is named, not carried");
+        let text = parsed.preset_text().expect("complete").expect("a session");
+        let session = Scenario::from_text("link", text.as_bytes()).expect("a preset");
+        assert_eq!(session.seed, seed);
+        let (before, after) =
+            (shared.snapshot(), laboratory(session, seed, LaboratoryRequest::ToEnd).snapshot());
+        assert_eq!((after.view.position, after.tally), (before.view.position, before.tally), "{name}");
+        assert_eq!(format!("{:?}", after.view.replicas), format!("{:?}", before.view.replicas), "{name}");
+    }
+}
+
+#[test]
+fn a_link_that_is_cut_off_never_opens_an_earlier_moment() {
+    let (_, link) = link_into_the_story("quorum", Seed(1));
+    for end in link.find("moment=").expect("a moment") + "moment=".len()..link.len() {
+        let text = RunLink::parse(&link[..end]).and_then(|link| link.preset_text());
+        assert_eq!(text, Err(LinkError::Damaged("moment".into())), "{end}");
+    }
+}
+
+#[test]
+fn a_printed_link_runs_as_its_preset_does() {
+    for (preset, seed) in [("lossy-network", "7"), ("lesson-cap", "0"), ("assets/first-lesson.yaml", "3")] {
+        let link =
+            laggard(&["link", preset, "--seed", seed, "--page", "https://example.org/lab/#old"]).stdout;
+        let link = String::from_utf8(link).expect("UTF-8");
+        assert!(link.starts_with("https://example.org/lab/#") && !link.contains("#old"), "{link}");
+        let (linked, direct) = (laggard(&["run", link.trim()]), laggard(&["run", preset, "--seed", seed]));
+        assert_eq!((linked.status.code(), linked.stdout), (Some(0), direct.stdout), "{link}");
+    }
+}
+
+#[test]
+fn a_link_only_opens_a_run_and_says_if_its_version_is_another() {
+    for link in ["#new", "#schema", "#serve%20quorum", "#--serve%20quorum", "#lesson --serve"] {
+        let refused = laggard(&[link]);
+        assert_eq!((refused.status.code(), refused.stdout.len()), (Some(2), 0), "{link}");
+        assert!(String::from_utf8_lossy(&refused.stderr).contains("a link may only"), "{link}: {refused:?}");
+    }
+    let names_a_version =
+        |link: &str| String::from_utf8_lossy(&laggard(&[link]).stdout).contains("from version");
+    assert!(names_a_version("#--linear%20quorum&v=0.0.1"));
+    assert!(!names_a_version(&format!("#--linear%20quorum&v={}", env!("CARGO_PKG_VERSION"))));
+}
