@@ -10,7 +10,7 @@ lesson:
   predict: what a store can do while a partition lasts, and what it pays when there is none
   terms: [CAP, CP, AP, PACELC]
   rule: During a partition, refuse (CP) or answer with old data (AP). Without one, wait for the others, or answer sooner with what may be old.
-  beyond: C asks for more than quorums. As the earlier lessons show, they still lose additions, and a read can go back.
+  beyond: Refusing is needed for C, but not enough. With plain quorums a read can still go back, as the lesson on timeouts shows.
   goal:
     say: Give up C. Let Zoe read the old gate although Ann has been told OK.
     actions: 5
@@ -36,14 +36,14 @@ script:
   - say: A partition cuts Perth off. That is the P of CAP. Ann moves the gate from A1 to B7, and a quorum confirms it.
     claim: {all: [{write: last, outcome: ok}, {replica: bonn, key: gate, holds: B7}, {replica: perth, key: gate, holds: A1}]}
   - read: {by: zoe, key: gate}
-  - say: Perth is up, but Zoe gets an error. So all answers are as if from one copy. That is consistency (C), and this choice is CP.
+  - say: "Perth is up, but gives Zoe an error, not the old gate. The aim is consistency (C): answers as if from one copy. This choice is CP."
     claim: {all: [{read: last, by: zoe, outcome: error}, {history: linearizable}]}
   - set: {write: one, read: one}
   - predict: Now every replica that is up answers alone. That is availability (A). Zoe asks again. What does the store give up?
-    choices: {a: nothing, b: consistency, c: availability}
+    choices: {a: nothing, b: consistency, c: speed}
     note: Some say a, for Perth could ask the others. Ask how, during a partition.
   - read: {by: zoe, key: gate}
-  - judge: {a: {all: [{read: last, outcome: ok}, {history: linearizable}]}, b: {not: {history: linearizable}}, c: {read: last, outcome: error}}
+  - judge: {a: {all: [{read: last, outcome: ok}, {history: linearizable}]}, b: {not: {history: linearizable}}, c: {read: last, took: 1ms}}
     answer: b
   - say: Consistency. Zoe reads A1, although Ann has been told OK for B7. This choice is AP.
     claim: {all: [{read: last, returns: A1}, {read: last, stale: true}]}
@@ -62,7 +62,7 @@ script:
   - until: {all: [{replica: perth, key: gate, holds: C3}, {write: last, took: 100ms}]}
   - judge: {a: {write: last, took: {at_most: 1ms}}, b: {write: last, took: {at_most: 140ms}}, c: {write: last, took: {at_most: 280ms}}}
     answer: c
-  - say: "280 ms, there and back, for every write. That is PACELC: in a Partition A or C, Else low Latency or C."
+  - say: "280 ms, there and back, for every write. PACELC says: during a partition choose A or C. Else choose low latency or C."
     claim: {write: last, took: 280ms}
 
 expect: [converged, {timed_out: 1}, {stale_reads: 1}]

@@ -9,7 +9,7 @@ lesson:
   predict: what is left of two writes that did not know of each other, and what a wrong clock does to the last of them
   terms: [last write wins, stamp, concurrent]
   rule: If the last write wins, a concurrent write is lost. Its client is never told. "Last" is what the clocks of the machines say.
-  beyond: A store that keeps both leaves it to the application to make one of them.
+  beyond: Other stores keep both writes, and the application must merge them.
   goal:
     say: Lose a confirmed write without a partition.
     actions: 2
@@ -24,17 +24,17 @@ cluster:
   replication: {leaderless: {write: one, read: one, anti_entropy: {every: 1s}}}
 network: {latency: 200ms}
 clients: [{name: ann, at: home}, {name: ben, at: shop}]
-data: {list: bread}
+data: {list: empty}
 
 script:
   - partition: [[home, work], [shop]]
-  - write: {by: ann, key: list, value: bread and milk}
+  - write: {by: ann, key: list, value: milk}
   - pause: 500ms
-  - write: {by: ben, key: list, value: bread and eggs}
+  - write: {by: ben, key: list, value: eggs}
   - say: "During a partition Ann adds milk to the list, and then Ben adds eggs. Neither sees the other: the writes are concurrent."
-    claim: {all: [{replica: home, key: list, holds: bread and milk}, {replica: shop, key: list, holds: bread and eggs}]}
+    claim: {all: [{replica: home, key: list, holds: milk}, {replica: shop, key: list, holds: eggs}]}
   - predict: Both were told OK. Now the partition will end. What does Ann read then?
-    choices: {a: bread and milk, b: bread and eggs, c: bread and milk and eggs}
+    choices: {a: milk, b: eggs, c: milk and eggs}
     note: Some say c, for surely a database merges lists. Others expect that the loser gets an error. Ask when it would come, after an OK.
   - heal: all
   - until: converged

@@ -46,8 +46,9 @@ script:
   - read: {by: ben, key: balance}
   - say: How many copies a client waits for is its level. At level ONE, Ben gets 150.
     claim: {read: last, returns: 150}
-  - write: {by: ann, key: balance, value: 160, level: all}
-  - say: A write at level ALL fails. Of three machines that are each up 90 % of the time, all are up 73 %, and one at least 99.9 %.
+  - set: {write: all}
+  - write: {by: ann, key: balance, value: 160}
+  - say: At level ALL a write fails. If each of the four is up 90 % of the time, ALL works 66 % of the time, and ONE 99.99 %.
     claim: {refused: 2}
   - restart: lima
   - restart: rome

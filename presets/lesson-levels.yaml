@@ -72,7 +72,7 @@ script:
   - read: {by: zoe, key: balance}
   - judge: {a: {stale_reads: 2}, b: {read: last, stale: false}}
     answer: b
-  - say: QUORUM. At ONE Zoe missed Ann's confirmed 80. At QUORUM she read the next balance, 60.
+  - say: QUORUM. Zoe reads Ann's confirmed 60. The run tried ONE first, with another balance, and that read was stale.
     claim: {all: [{stale_reads: 3}, {read: last, returns: 60}]}
   - say: "The price: Ann waited 80 ms for her write, and Zoe 280 ms for her read. During a partition Perth would answer nothing."
     claim: {all: [{write: last, took: {at_least: 80ms, at_most: 80ms}}, {read: last, took: {at_least: 280ms, at_most: 280ms}}]}

@@ -7,7 +7,7 @@ about: Reads and writes that each wait for more than half. What do they promise,
 lesson:
   minutes: 6
   predict: whether a read can miss a confirmed write, and what is left when two people read, change and write
-  rule: If R + W > N, a read misses no confirmed write. It returns that write or a later one. The smaller side of a partition gets no answer.
+  rule: On N fixed replicas, R + W > N rules out stale reads. A read returns the last confirmed write or a later one. At QUORUM, the smaller side of a partition gets no answer.
   beyond: A quorum is no lock. Of two clients that read, change and write, one can overwrite the other.
   goal:
     say: Lose a confirmed write, although reads and writes use QUORUM.
@@ -33,19 +33,21 @@ script:
     note: Many say c, to be safe. Let them draw the two that confirm, and try to avoid them.
   - set: {read: one}
   - write: {by: alice, key: balance, value: 150}
-  - read: {by: alice, at: nyc, key: balance}
+  - until: {write: last, outcome: ok}
+  - read: {by: carol, key: balance}
   - set: {read: quorum}
-  - read: {by: alice, at: nyc, key: balance}
+  - read: {by: bob, key: balance}
   - judge: {a: {stale_reads: 0}, b: {read: last, stale: false}}
     answer: b
-  - say: Two. Asking New York alone, Alice missed her confirmed 150. Asking two, she got it.
-    claim: {all: [{stale_reads: 1}, {read: last, returns: 150}]}
+  - say: Two. Alice wrote 150 and was told OK. Carol asked one replica and missed it. Bob asked two and got it.
+    claim: {all: [{read: last, by: carol, outcome: stale}, {read: last, returns: 150}]}
+  - pause: 2s
   - compare: {set: [levels=quorum], words: QUORUM for both}
   - say: "The same steps with QUORUM throughout: no stale read. If R + W > N, those who answer and those who confirm share a replica."
     claim: {stale_reads: 1}
   - isolate: nyc
   - read: {by: carol, key: balance}
-  - say: "The price: a partition cuts New York off. Carol reaches only one of three replicas there, and gets an error."
+  - say: "The price: a partition cuts New York off. Carol's read needs two replicas and reaches one, so she gets an error."
     claim: {read: last, by: carol, outcome: error}
   - heal: all
   - read: {by: alice, key: savings}

@@ -16,7 +16,8 @@ lesson:
     reached: {lost_writes: {at_least: 1}}
     hints:
       - Who has the order right after the OK?
-      - Cut off redis1 (1, p) and order there (w). Let time run (Space) until there is a new primary, and heal the partition (P).
+      - Cut off redis1 (p) and order there (w). Let time run (Space) until there is a new primary, and heal the partition (P).
+      - The monitors then take about 15 seconds to demote redis1. The key > makes time run faster.
     solution: [isolate: redis1, write: {key: order, value: tea}, until: {primary: redis2}, heal: all]
 
 system: redis
@@ -30,7 +31,7 @@ data: {order: none}
 script:
   - say: Redis has one primary, which takes all writes and sends them on. Monitors (Redis Sentinel) watch it and replace it if it fails.
     claim: {all: [{primary: redis1}, {replica: redis1, key: order, holds: none}]}
-  - predict: The primary loses its network, tells Ann OK for tea, and fails. What does Ben read at the new primary?
+  - predict: The primary loses contact with its replicas, tells Ann OK for tea, and fails. What does Ben read at the new primary?
     choices: {a: tea, b: none, c: an error}
     note: "Most say a: that is what the replica is for. Ask whom the primary asks before it says OK."
   - isolate: redis1

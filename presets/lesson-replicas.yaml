@@ -8,8 +8,8 @@ lesson:
   minutes: 5
   predict: where a write is right after its OK, and what becomes of a replica that missed it
   terms: [replica, "N", W, R, OK, stale, partition, repair]
-  rule: Replicas agree in the end only if something repairs them. A write goes to every replica, however few must confirm it.
-  beyond: It does not say how long that takes.
+  rule: A replica that has missed a write needs a repair. A write goes to every replica, however few must confirm it.
+  beyond: Nothing says how long it takes until all replicas agree.
   goal:
     say: Let somebody read the old colour although Ann has been told OK.
     actions: 2

@@ -9,7 +9,7 @@ lesson:
   predict: what an error says about a write, and whether a read at QUORUM can go back
   terms: [timeout, unconfirmed]
   rule: An error does not undo a write. Until a write is confirmed, one read may return it and the next may not.
-  beyond: A store closes the second gap if each read copies its value to a quorum before it answers.
+  beyond: Reads do not go back if each read copies its value to a quorum before it answers.
   goal:
     say: Let a write fail, and let every replica have it in the end.
     actions: 3
@@ -41,11 +41,11 @@ script:
   - until: converged
   - read: {by: alice, key: balance}
     answer: b
-  - say: The 200 that ended in an error. That means that it was not confirmed. It does not mean that it was undone.
+  - say: Carol's 200. An error says that a write was not confirmed. It does not say that it was undone.
     claim: {read: last, returns: 200}
   - set: {anti_entropy: off}
   - pause: 500ms
-  - predict: Alice's new price, 12, is not confirmed yet. Carol reads it at QUORUM. Can Bob, after her, read the old 10 at QUORUM?
+  - predict: Alice will change this price to 12. Before her OK, Carol will read 12 at QUORUM. Can Bob then read 10 at QUORUM?
     choices: {a: "yes", b: "no"}
     note: Most say b, for two quorums always share a replica. Ask whether that replica must have the write.
   - set: {latency_percent: 400}
@@ -60,7 +60,7 @@ script:
     claim: {all: [{read: last, returns: 10}, {replica: lon, key: price, holds: 10}, {replica: nyc, key: price, holds: 10}]}
   - until: {write: last, by: alice, outcome: ok}
   - read: {by: bob, key: price}
-  - say: Now Alice is told OK, and Bob reads 12. R + W > N protects a write only from its OK on.
+  - say: Now a quorum has confirmed the 12, and Bob reads it. R + W > N protects a write only from then on.
     claim: {read: last, returns: 12}
 
 expect: [converged, {stale_reads: 0}, {lost_writes: 0}]

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use thiserror::Error;
 
-use super::{OperationKind, ReadConsistency, variant_name::variant_name};
+use super::{ReadConsistency, variant_name::variant_name};
 use crate::base::ZoneId;
 
 /// A level's name.

@@ -322,10 +322,20 @@ impl Snapshot {
         matches!(self.script.said, Some(LessonPrompt::Question { .. }))
     }
 
-    /// The replica that holds the answer to the question: the next read asks it alone.
+    /// The replica that holds the answer to the question: a later read asks it, or the next one asks it alone.
     pub fn hidden_replica(&self) -> Option<NodeId> {
-        let next = self.scenario.script.get(self.script.next).filter(|_| self.has_question())?;
-        let StepAction::Request { command: Command::Submit(read), .. } = &next.action else { return None };
+        let steps = self.scenario.script.get(self.script.next..).filter(|_| self.has_question())?;
+        let steps = steps.iter().take_while(|step| !matches!(step.action, StepAction::Predict { .. }));
+        let requests = steps.enumerate().filter_map(|(later, step)| match &step.action {
+            StepAction::Request { command: Command::Submit(read), returns } => {
+                Some((later, read, returns.is_some()))
+            }
+            _ => None,
+        });
+        let (later, read, _) = requests
+            .clone()
+            .find(|(.., answers)| *answers)
+            .or_else(|| requests.clone().find(|(later, ..)| *later == 0))?;
         let client = self.scenario.client(read.client)?;
         let settings = &self.view.settings;
         let level = read.level.or(client.read_level).unwrap_or(settings.read_level);
@@ -333,7 +343,8 @@ impl Snapshot {
         let asks_one = settings.protocol.read_targets().is_none()
             || settings.block_for(level, self.zone_of(node)).count <= 1;
         let reads_focus = read.action == KeyOperation::Read && read.key == self.focus;
-        (client.policy.route == RoutingPolicy::Fixed && asks_one && reads_focus).then_some(node)
+        (client.policy.route == RoutingPolicy::Fixed && (asks_one || later > 0) && reads_focus)
+            .then_some(node)
     }
 
     /// The replica that has been stale for the longest time, unless a question hides it.

@@ -6,7 +6,7 @@
   meaning: A machine that holds a copy of the data and answers by itself.
 - name: w1
   aliases: ["w#"]
-  meaning: The first write. Writes are numbered in the order in which clients asked for them.
+  meaning: A write, by its number. The initial values come first, from w0; then the writes in the order of their requests.
 - name: OK
   aliases: [confirmed, confirm, confirms, ack, acknowledged]
   meaning: A write is confirmed when as many replicas have it as its level asks for. Then its client is told OK.

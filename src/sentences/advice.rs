@@ -231,7 +231,8 @@ pub fn actions_left_text(left: usize) -> (String, String) {
 }
 
 /// The user has no action left, and the run will reach the goal by itself.
-pub const GOAL_NEEDS_TIME: &str = "No action is left. The rest needs only time: Space lets it run.";
+pub const GOAL_NEEDS_TIME: &str =
+    "No action is left. The run will reach the goal by itself, while its clock runs (Space).";
 
 /// The user has no action left, and the run will not reach the goal.
 pub const GOAL_MISSED: &str = "No action is left, and waiting does not reach the goal.";

@@ -164,7 +164,9 @@ impl Simulation {
         if message.lost {
             return Some(BlockedBy::Loss);
         }
-        let again = self.will_be_retried(message, arrives);
+        // A replica that is down promises no further attempt.
+        let again =
+            self.will_be_retried(message, arrives) && self.status(message.from) != NodeStatus::Crashed;
         let blocked_by = if again { BlockedBy::AwaitingRetry } else { BlockedBy::Partition };
         self.partitions.blocks(message.from, message.to).then_some(blocked_by)
     }

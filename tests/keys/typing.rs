@@ -46,7 +46,7 @@ scenes!(
             shows(Choice, "down", "Down", &["▸ lag "]),
             shows(Choice, "up", "Up", &["▸ replicas  "]),
             hides(Choice, "page-down", "PageDown", &["▸ replicas  "]),
-            shows(Choice, "page-up", "PageUp", &["▸ lag "]),
+            shows(Choice, "page-up", "PageUp", &["▸ replicas  "]),
             hides(Choice, "to-last", "End", &["replicas  "]),
             shows(Choice, "to-first", "Home", &["▸ replicas  "]),
             lead("quox", &["/ quox"]),

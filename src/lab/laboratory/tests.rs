@@ -30,7 +30,7 @@ fn write(value: &str) -> LaboratoryRequest {
         level: None,
         wait: None,
     };
-    LaboratoryRequest::Execute(vec![crate::action::Command::Submit(ask)], CommandSource::Key("w".into()))
+    LaboratoryRequest::Execute(vec![Command::Submit(ask)], CommandSource::Key("w".into()))
 }
 
 fn sliced() -> Laboratory {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::{
+    action::KeyOperation,
     base::NodeId,
     check::run_history::RunOperation,
     data::Version,
@@ -53,10 +54,16 @@ impl<'a> CardContext<'a> {
         if self.is_hidden() { &[] } else { self.replica().held[self.snapshot.focus.index()].versions() }
     }
 
-    /// The newest read or write of the focused key that a client sent to this replica.
+    /// The newest read or write of the focused key that a client sent to this replica. `None` for a read whose client has read
+    /// the key again elsewhere: the old answer would look like the present one.
     pub(super) fn last_operation(self) -> Option<&'a RunOperation> {
-        self.snapshot.operations.operations.iter().rev().find(|operation| {
-            operation.key == self.snapshot.focus && operation.contacts.last() == Some(&self.node)
-        })
+        let newest =
+            || self.snapshot.operations.operations.iter().rev().filter(|it| it.key == self.snapshot.focus);
+        let last = newest().find(|operation| operation.contacts.last() == Some(&self.node))?;
+        let is_read = |operation: &RunOperation| *operation.act == KeyOperation::Read;
+        let mut later = newest().take_while(|operation| operation.op != last.op);
+        let is_outdated =
+            is_read(last) && later.any(|operation| operation.client == last.client && is_read(operation));
+        (!is_outdated).then_some(last)
     }
 }
