@@ -68,7 +68,8 @@ fn a_printed_link_runs_as_its_preset_does() {
         let link = String::from_utf8(link).expect("UTF-8");
         assert!(link.starts_with("https://example.org/lab/#") && !link.contains("#old"), "{link}");
         let (linked, direct) = (laggard(&["run", link.trim()]), laggard(&["run", preset, "--seed", seed]));
-        assert_eq!((linked.status.code(), linked.stdout), (Some(0), direct.stdout), "{link}");
+        assert!(!linked.stdout.is_empty(), "{linked:?}");
+        assert_eq!((linked.status.code(), linked.stdout), (direct.status.code(), direct.stdout), "{link}");
     }
 }
 

@@ -10,12 +10,11 @@ use clap_complete::Shell;
 
 use crate::{
     check::{history::ObjectModel, linear::ConsistencyCheck},
-    terminal::{
-        cast::AsciicastVersion,
-        theme::{ColourDepth, GlyphChoice, ThemeKind},
-    },
+    terminal::cast::AsciicastVersion,
     tui::ui::{ClusterLayout, Motion, Toggle, View},
 };
+
+pub(super) use super::appearance_args::{AppearanceArgs, ColorArg, ThemeArg};
 
 /// Watch replicas disagree and come to agree: a laboratory for eventual consistency in the terminal.
 #[derive(Debug, Parser)]
@@ -96,30 +95,6 @@ pub(super) struct PageArgs {
     /// The address of the web page that links open [default: `LAGGARD_PAGE`, else the file laggard.html]
     #[arg(long, value_name = "URL")]
     pub(super) page: Option<String>,
-}
-
-/// What a screen looks like.
-#[derive(Debug, clap::Args)]
-pub(super) struct AppearanceArgs {
-    /// Colours of the screen [default: auto, what the terminal seems to want]
-    #[arg(long, value_enum)]
-    pub(super) theme: Option<ThemeArg>,
-
-    /// How many colours the screen may use [default: auto, what the terminal says; `NO_COLOR` is honoured]
-    #[arg(long, value_enum)]
-    pub(super) color: Option<ColorArg>,
-
-    /// Which glyphs the screen may use [default: auto]
-    #[arg(long, value_enum)]
-    pub(super) glyphs: Option<GlyphChoice>,
-
-    /// Leave the mouse to the terminal
-    #[arg(long, conflicts_with = "mouse")]
-    pub(super) no_mouse: bool,
-
-    /// Use the mouse, or not [default: on]
-    #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
-    pub(super) mouse: Option<Toggle>,
 }
 
 #[derive(Debug, Subcommand)]
@@ -477,56 +452,4 @@ pub(super) enum HistoryFormatArg {
     Json,
     /// Operations of porcupine in the operations.json of etcd's robustness tests
     Etcd,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum ThemeArg {
-    /// What the terminal seems to want
-    Auto,
-    Dark,
-    Light,
-    HighContrast,
-    Mono,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum ColorArg {
-    /// What the terminal says
-    Auto,
-    /// No colour at all
-    Never,
-    /// The sixteen colours of the terminal
-    #[value(name = "16")]
-    Sixteen,
-    /// The table of 256
-    #[value(name = "256")]
-    Indexed,
-    /// 24 bits
-    Truecolor,
-}
-
-impl ThemeArg {
-    /// The theme; `None` if the terminal decides.
-    pub(super) fn kind(self) -> Option<ThemeKind> {
-        match self {
-            Self::Auto => None,
-            Self::Dark => Some(ThemeKind::Dark),
-            Self::Light => Some(ThemeKind::Light),
-            Self::HighContrast => Some(ThemeKind::HighContrast),
-            Self::Mono => Some(ThemeKind::Mono),
-        }
-    }
-}
-
-impl ColorArg {
-    /// The depth; `None` if the terminal decides.
-    pub(super) fn depth(self) -> Option<ColourDepth> {
-        match self {
-            Self::Auto => None,
-            Self::Never => Some(ColourDepth::None),
-            Self::Sixteen => Some(ColourDepth::Sixteen),
-            Self::Indexed => Some(ColourDepth::Indexed),
-            Self::Truecolor => Some(ColourDepth::True),
-        }
-    }
 }

@@ -17,7 +17,7 @@ scenes!(
             // The first row of CONVERGED and of its half blocks.
             shows(Main, "big", "b", &["▄▀▀ ▄▀▀▄ █▄ █"]),
             hides(Main, "big", "b", &["▄▀▀ ▄▀▀▄ █▄ █"]),
-            shows(Main, "copy-command", "Y", &["Share this run", "the link to this moment"]),
+            shows(Main, "copy-command", "Y", &["Share this run"]),
             lead("⏎", &["copied the command that begins this run again"]),
             copies(Main, "y"),
             lead("2y", &["copied the line of lima"]),

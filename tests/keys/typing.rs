@@ -59,8 +59,8 @@ scenes!(
             close("⎋", &["Help: type to search"]),
             lead("\x0f", &["Presets: Enter opens"]),
             hides(Choice, "close", "Esc", &["Presets: Enter opens"]),
-            lead("\x0fquorum", &["▸ quorum"]),
-            shows(Choice, "accept", "Enter", &["laggard", "Two out of three"]),
+            lead("\x0fcomments", &["▸ comments"]),
+            shows(Choice, "accept", "Enter", &["laggard", "The answer"]),
         ],
     },
     keys_of_help = Scene {

@@ -216,7 +216,7 @@ fn agreement_line(
     (detail, count): (DetailLevel, usize),
 ) -> Line<'static> {
     if snapshot.hidden_replica().is_some() {
-        return paint.span_line(" One replica is covered. What does it answer?", ColourRole::Dim);
+        return paint.span_line(" One replica is covered for the question.", ColourRole::Dim);
     }
     let agreement = &snapshot.convergence;
     let converged = agreement.converged();
