@@ -16,7 +16,7 @@ import { chromium } from "playwright-core";
 
 const MAX_BYTES_UNTIL_FIRST_PICTURE = 2_000_000;
 // Only a test that fails waits this long.
-const PATIENCE_MS = 30_000;
+const PATIENCE_MS = 8_000;
 const LAPTOP = { viewport: { width: 1366, height: 700 } };
 const PHONE = { viewport: { width: 360, height: 660 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
 

@@ -92,6 +92,18 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &
     }
 }
 
+/// Takes the rows for a sentence of the story, or for the advice, above another view than the cluster.
+pub(super) fn draw_caption_above_view(
+    paint: &mut Painter<'_>,
+    rows: &mut RemainingArea,
+    ui: &Ui,
+    snapshot: &Snapshot,
+) {
+    const MIN_VIEW_ROWS: u16 = 14;
+    let caption = CaptionLayout::fit(paint, rows.0.height.saturating_sub(MIN_VIEW_ROWS), ui, snapshot);
+    caption.draw_text(paint, rows, ui, snapshot);
+}
+
 /// The layout with the largest letters in which every replica has room.
 fn fit_layout(paint: &Painter<'_>, area: Rect, snapshot: &Snapshot) -> Option<BigModeLayout> {
     let sizes = PixelSize::all(paint.glyphs);

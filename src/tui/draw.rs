@@ -71,14 +71,11 @@ fn draw_body(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) {
         ui.frame.hints = panels::draw_key_hints(paint, rest.take_bottom(1), hints);
         return fog::draw(paint, rest.0, ui, snapshot);
     }
-    // The big cluster has a caption in place of the advice.
-    if ui.options.big == Toggle::Off || ui.view != View::Cluster {
-        let advice = panels::advice_rows(area, ui, snapshot);
-        panels::draw_advice(paint, rest.take_top(advice), ui, snapshot);
-    }
     if ui.options.big == Toggle::On {
         return draw_big_mode(paint, rest, ui, snapshot);
     }
+    let advice = panels::advice_rows(area, ui, snapshot);
+    panels::draw_advice(paint, rest.take_top(advice), ui, snapshot);
     if ui.view != View::Compare || snapshot.comparison.is_none() {
         panels::draw_headline(paint, rest.take_top(1), snapshot);
     }
@@ -115,6 +112,7 @@ fn draw_big_mode(paint: &mut Painter<'_>, mut rest: RemainingArea, ui: &mut Ui, 
     let hint = ui.frame.hints.first().map_or(0, |(place, _)| place.width + 2);
     panels::draw_status_line(paint, Rect { width: foot.width.saturating_sub(hint), ..foot }, ui, snapshot);
     if ui.view != View::Cluster {
+        big::draw_caption_above_view(paint, &mut rest, ui, snapshot);
         draw_narrow(paint, rest.0, ui, snapshot);
         return;
     }

@@ -75,14 +75,25 @@ impl CaptionLayout {
         self.text.is_some()
     }
 
-    pub(super) fn draw(&self, paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
-        let mut rows = RemainingArea(area);
+    /// Takes only the rows that the present text needs.
+    pub(super) fn draw_text(
+        &self,
+        paint: &mut Painter<'_>,
+        rows: &mut RemainingArea,
+        ui: &Ui,
+        snapshot: &Snapshot,
+    ) {
         if let Some(text) = &self.text {
             draw_text(paint, rows.take_top(text.rows()), text, (ui, snapshot));
         } else {
             let small = rows.take_top(panels::advice_rows(paint.buffer.area, ui, snapshot));
             panels::draw_advice(paint, small, ui, snapshot);
         }
+    }
+
+    pub(super) fn draw(&self, paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
+        let mut rows = RemainingArea(area);
+        self.draw_text(paint, &mut rows, ui, snapshot);
         if let Some(operation) = last_operation(snapshot).filter(|_| !snapshot.has_question()) {
             draw_answer(paint, rows.take_bottom(answer_size(paint).line_rows()), operation, snapshot);
         }
