@@ -6,7 +6,7 @@ import { Terminal } from "@xterm/xterm";
 import { startProgram } from "./program.js";
 
 // Columns and rows that suit the program, the best first; it needs one of the last two.
-const SIZES = [[80, 24], [44, 28], [60, 18], [40, 28]];
+const SIZES = [[110, 34], [80, 24], [44, 28], [60, 18], [40, 28]];
 const FONT_SIZES = { largest: 17, readable: 11, smallest: 6 };
 const TOUCH_KEYS = [
   ["write", "w"], ["read", "r"], ["why?", "e"], ["cut", "p"], ["heal", "P"], ["pause", " "], ["undo", "u"], ["next", "n"],

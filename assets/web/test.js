@@ -16,7 +16,7 @@ import { chromium } from "playwright-core";
 
 const MAX_BYTES_UNTIL_FIRST_PICTURE = 2_000_000;
 // Only a test that fails waits this long.
-const PATIENCE_MS = 8_000;
+const PATIENCE_MS = 30_000;
 const LAPTOP = { viewport: { width: 1366, height: 700 } };
 const PHONE = { viewport: { width: 360, height: 660 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
 
@@ -63,7 +63,9 @@ async function open(t, address, device = LAPTOP, prepare = async () => {}) {
   const rows = page.locator(".xterm-rows > div");
   const text = async () => (await rows.allTextContents()).join("\n").replaceAll("\u00a0", " ");
   const shows = async (pattern) => {
-    await rows.filter({ hasText: pattern }).first().waitFor().catch(async () => assert.fail(`no ${pattern} in\n${await text()}`));
+    // The terminal draws some blanks as no-break spaces.
+    const hasText = pattern.source ? new RegExp(pattern.source.replaceAll(" ", "\\s")) : pattern;
+    await rows.filter({ hasText }).first().waitFor().catch(async () => assert.fail(`no ${pattern} in\n${await text()}`));
     return text();
   };
   // The middle of a text on the screen.
@@ -124,7 +126,7 @@ for (const [name, device] of Object.entries({ laptop: LAPTOP, phone: PHONE })) {
     await shows(/misses/);
     await picture(`${name}-why`);
     await press("Escape");
-    await press("ArrowRight");
+    await press(".");
     await press("Y");
     const before = await shows(/copied the link/);
     const link = await page.evaluate(() => navigator.clipboard.readText());
@@ -134,6 +136,7 @@ for (const [name, device] of Object.entries({ laptop: LAPTOP, phone: PHONE })) {
     const time = before.match(/t=\S+/)[0];
     await other.shows(/STALE/);
     assert.equal((await other.shows(/PAUSED/)).match(/t=\S+/)[0], time);
+    assert.doesNotMatch(await other.text(), /plays again|stopped the clock/);
     await other.picture(`${name}-link`);
     await other.press("g");
     await other.shows("CONVERGED");

@@ -108,10 +108,11 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut Co
         ui.status.show(format!("{who} take part at {}", served.join_url(0)));
     }
     args.version_warning().into_iter().for_each(|warning| ui.status.warn(warning));
-    // A pause at the first stale read is for people at the screen; programs would only meet a stopped clock.
-    let first_stale_read = if served.is_some() { StaleReadAction::Ignore } else { StaleReadAction::Invite };
-    let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running };
     let opens_at_end = RunLink::is_link(preset) && scenario.is_saved_session();
+    // A pause at the first stale read is for people who begin a run; programs would only meet a stopped clock.
+    let first_stale_read =
+        if served.is_some() || opens_at_end { StaleReadAction::Ignore } else { StaleReadAction::Invite };
+    let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running };
     let screen = async move {
         let (handle, _task) = spawn(scenario, start);
         if opens_at_end {

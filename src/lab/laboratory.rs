@@ -262,7 +262,7 @@ impl Laboratory {
             Request::StepBack => self.travel(Timeline::step_back),
             Request::Seek(position) => self.seek(position),
             Request::SeekTime(time) => self.seek_time(time),
-            Request::ToEnd => self.seek(self.timeline.end()),
+            Request::ToEnd => self.seek_end(),
             Request::Undo => self.start_rewrite(self.timeline.prepare_undo()),
             Request::Redo => self.start_rewrite(self.timeline.prepare_redo()),
             Request::CancelReplay => self.cancel_replay(),

@@ -8,7 +8,7 @@
 //!                                                      events                  events
 //! ```
 //!
-//! From 40×28 on, a narrow and tall screen has the layout of 80×24, with the cards below each other.
+//! From 40×28 on, a narrow and tall screen has the layout of 80×24.
 
 use ratatui::{
     buffer::{Buffer, Cell},

@@ -47,6 +47,14 @@ impl Laboratory {
         });
     }
 
+    pub(super) fn seek_end(&mut self) {
+        // A saved session no longer plays by itself there.
+        if self.notification.message.take_if(|message| *message == StatusMessage::SavedSession).is_some() {
+            self.notification.number += 1;
+        }
+        self.seek(self.timeline.end());
+    }
+
     /// Goes to a time. Beyond the end of the line, it runs on in slices.
     pub(super) fn seek_time(&mut self, time: SimTime) {
         let end = self.timeline.end().at;
