@@ -10,7 +10,7 @@ lesson:
   predict: what a store can do while a partition lasts, and what it pays when there is none
   terms: [CAP, CP, AP, PACELC]
   rule: During a partition, refuse (CP) or answer with old data (AP). Without one, wait for the others, or answer sooner with what may be old.
-  beyond: Refusing is needed for C, but not enough. With plain quorums a read can still go back, as the lesson on timeouts shows.
+  beyond: Refusing is needed for C, but not enough. With plain quorums a read can still go back, as "Writes without an OK" shows.
   goal:
     say: Give up C. Let Zoe read the old gate although Ann has been told OK.
     actions: 5
@@ -36,7 +36,7 @@ script:
   - say: A partition cuts Perth off. That is the P of CAP. Ann moves the gate from A1 to B7, and a quorum confirms it.
     claim: {all: [{write: last, outcome: ok}, {replica: bonn, key: gate, holds: B7}, {replica: perth, key: gate, holds: A1}]}
   - read: {by: zoe, key: gate}
-  - say: "Perth is up, but gives Zoe an error, not the old gate. The aim is consistency (C): answers as if from one copy. This choice is CP."
+  - say: "Perth is up, but gives Zoe no answer rather than the old gate. The aim is consistency (C): answers as if from one copy. That is CP."
     claim: {all: [{read: last, by: zoe, outcome: error}, {history: linearizable}]}
   - set: {write: one, read: one}
   - predict: Now every replica that is up answers alone. That is availability (A). Zoe asks again. What does the store give up?

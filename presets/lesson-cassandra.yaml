@@ -30,7 +30,7 @@ script:
   - pause: 1h
   - write: {by: ann, key: order, value: tea, level: quorum}
   - pause: 1s
-  - say: Rome has been off for an hour. Ann orders tea. Two of three confirm it, and Oslo keeps a note for Rome, called a hint.
+  - say: Rome has been off for an hour. Ann orders tea, at QUORUM for this one write. Oslo keeps a note for Rome, called a hint.
     claim: {all: [{replica: lima, key: order, holds: tea}, {replica: rome, key: order, holds: none}]}
   - restart: rome
   - pause: 1s
@@ -39,7 +39,7 @@ script:
     note: Most say b, for a node surely catches up before it serves. Ask who would answer until then.
   - read: {by: ben, key: order, level: one}
     answer: a
-  - say: The old answer. A node does not catch up before it serves.
+  - say: The old answer. A node does not catch up before it serves. Oslo still believes one node down, Rome, and keeps its hint.
     claim: {read: last, stale: true}
   - until: {replica: rome, key: order, holds: tea}
   - say: Only now, many seconds later, Oslo hands over the hint. Had Ben asked two of three, he would have seen the tea at once.

@@ -39,7 +39,7 @@ script:
     note: Many say b, for two machines hold it. Let them count how many are more than half of four.
   - read: {by: ben, key: balance}
     answer: c
-  - say: An error, though two healthy machines hold 150. Two are not more than half of four.
+  - say: An error, though two healthy machines hold 150. Ben has only 2 of the 3 answers that a quorum of four needs.
     claim: {all: [{replica: bern, key: balance, holds: 150}, {replica: cork, key: balance, holds: 150}, {refused: 1}]}
     note: Ask how many copies survive two losses. The usual answer is four. It takes five, so that three are left.
   - set: {read: one}

@@ -37,10 +37,11 @@ script:
   - read: {by: ben, key: x}
     claim: {read: last, returns: 0}
   - until: {write: last, outcome: ok}
+    claim: {write: last, took: {at_least: 1400ms, at_most: 1400ms}}
   - pause: 200ms
   - read: {by: cleo, key: x}
     claim: {read: last, returns: 1}
-  - predict: Ann writes x = 1. Before her OK, Ben reads 0. After it, Cleo reads 1. Which is the strongest model that fits?
+  - predict: Ann writes x = 1, and her OK takes 1.4 s. Ben reads 0 before it, and Cleo reads 1 after it. Which is the strongest model that fits?
     choices: {a: linearizable, b: causal, c: neither}
     note: Many say b, for Ben read after Ann began. Ask at which moment her write took effect.
   - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}

@@ -7,7 +7,7 @@ about: Reads and writes that each wait for more than half. What do they promise,
 lesson:
   minutes: 6
   predict: whether a read can miss a confirmed write, and what is left when two people read, change and write
-  rule: On N fixed replicas, R + W > N rules out stale reads. A read returns the last confirmed write or a later one. At QUORUM, the smaller side of a partition gets no answer.
+  rule: On N fixed replicas, R + W > N makes reads and writes overlap. A read always asks one of the replicas that confirmed a write. At QUORUM, the smaller side of a partition gets no answer.
   beyond: A quorum is no lock. Of two clients that read, change and write, one can overwrite the other.
   goal:
     say: Lose a confirmed write, although reads and writes use QUORUM.
@@ -47,7 +47,7 @@ script:
     claim: {stale_reads: 1}
   - isolate: nyc
   - read: {by: carol, key: balance}
-  - say: "The price: a partition cuts New York off. Carol's read needs two replicas and reaches one, so she gets an error."
+  - say: "The price: a partition cuts New York off. Carol's read needs two replicas and reaches one, so she gets no answer."
     claim: {read: last, by: carol, outcome: error}
   - heal: all
   - read: {by: alice, key: savings}

@@ -9,7 +9,7 @@ lesson:
   minutes: 3
   predict: where a write is that a Redis primary has confirmed, when that primary fails
   terms: [primary, monitor, failover]
-  rule: In Redis, OK means only that the primary has the write. What it had not sent on is gone after a failover.
+  rule: In Redis, OK means only that the primary has the write. What the new primary has not received is gone after a failover.
   goal:
     say: Lose an order that Redis has confirmed.
     actions: 3
@@ -43,7 +43,7 @@ script:
     answer: b
   - say: No order. By default OK means that the primary has it, and that machine is gone.
     claim: {read: last, returns: none}
-  - say: "The monitors waited three seconds (30 by default), and then promoted redis2: a failover. It never received the tea."
+  - say: "After three seconds of silence (30 by default) the monitors voted, and promoted redis2: a failover. It never received the tea."
     claim: {primary: redis2}
 
 expect: [{lost_writes: 1}]
