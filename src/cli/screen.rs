@@ -98,9 +98,13 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut Co
         Ok(guard) => guard,
         Err(error) => return out.refuse(&format!("laggard: {error}")),
     };
-    let server = served.as_ref().map(|(_, served)| Arc::clone(served));
-    let modes =
-        UiOptions { server, course: course.into(), page: args.page.local_address(), ..appearance.options };
+    let address = served.as_ref().map(|(_, served)| Arc::clone(served));
+    let modes = UiOptions {
+        server: address,
+        course: course.into(),
+        page: args.page.local_address(),
+        ..appearance.options
+    };
     let ui = Ui::new(appearance.theme, appearance.glyphs).with_options(modes).with_preset(preset);
     let mut ui = bookmark.iter().fold(ui, Ui::with_lesson_menu);
     if let Some((_, served)) = &served {

@@ -173,7 +173,7 @@ impl<S: FrameSink> Screen<S> {
         }
         match cursor {
             Some(at) => {
-                out.extend([format!("\x1b[{};{}H", at.y + 1, at.x + 1).as_bytes(), SHOW_CURSOR].concat())
+                out.extend([format!("\x1b[{};{}H", at.y + 1, at.x + 1).as_bytes(), SHOW_CURSOR].concat());
             }
             None if self.cursor.is_some() => out.extend(HIDE_CURSOR),
             None => {}

@@ -194,6 +194,20 @@ fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
     assert!(letters.iter().all(|right| 2 * right <= questions), "one letter is mostly right: {letters:?}");
 }
 
+/// New readers found these beside sentences that they contradict.
+#[test]
+fn the_picture_beside_the_last_sentence_shows_nothing_that_is_over() {
+    for (name, over) in
+        [("lesson-sessions", ", stale"), ("lesson-monotonic", "0, stale"), ("lesson-redis", "tried again")]
+    {
+        let mut stage = Stage::new(lesson(name));
+        while stage.snapshot().script.upcoming.is_some() {
+            go_on(&mut stage, "a");
+        }
+        assert!(!stage.text(80, 24).contains(over), "{}", stage.text(80, 24));
+    }
+}
+
 #[test]
 fn the_last_page_of_the_course_has_the_rule_of_every_lesson() {
     let course: Vec<String> = lesson_names().collect();
@@ -203,7 +217,8 @@ fn the_last_page_of_the_course_has_the_rule_of_every_lesson() {
     while !matches!(stage.ui.summary_page, SummaryPage::Course(_)) {
         go_on(&mut stage, "a");
     }
-    let (small, large) = (stage.text(80, 24), stage.text(200, 55));
+    let small = stage.text(80, 24);
+    let large = stage.text(120, 36).split_whitespace().collect::<Vec<_>>().join(" ");
     for name in &course {
         let rule = lesson(name).lesson.expect("a lesson").rule.clone();
         assert!(small.contains(rule.split(". ").next().expect("a sentence")), "{name}\n{small}");
