@@ -50,7 +50,7 @@ fn a_course_goes_on_next_week_at_the_same_question() {
     pty.send("\r");
     has_without(&pty, "a-e: answer", "go on  ");
     pty.send("b\r");
-    pty.wait_text("The 200 that ended in an error.");
+    pty.wait_text("Carol's 200.");
     pty.send("N");
     pty.wait_text("a-e: answer");
     leave(&mut pty);

@@ -24,8 +24,8 @@ fn a_resize_storm_ends_with_a_picture_of_the_last_size() {
     for step in 0..200_u16 {
         pty.resize(1 + step * 7 % 211, 1 + step * 3 % 67);
     }
-    pty.resize(41, 9);
-    pty.wait_text("this is 41x9");
+    pty.resize(47, 9);
+    pty.wait_text("this is 47x9");
     pty.resize(110, 34);
     pty.wait("the grid", |terminal| shows(terminal, &["1 oslo", "green", "seed 1"]));
 }
