@@ -302,6 +302,8 @@ fn what_is_said_to_have_prevented_a_mistake_would_have_and_the_rest_would_not() 
                     step,
                     Move::Give(Command::Set(_) | Command::SetClient { .. } | Command::Skew { .. })
                 ) {
+                    // `happens_with` gives each command after all events of its instant.
+                    timeline.advance_to(timeline.position().at);
                     make(&mut timeline, &step);
                 }
             }
