@@ -31,7 +31,7 @@ use clap::{
 
 use crate::{
     base::Seed,
-    lab::{ClockMode, RunLink},
+    lab::RunLink,
     scenario::{
         problem::{nearest, quoted},
         schema::schema,
@@ -111,10 +111,7 @@ fn dispatch(args: &Args, out: &mut ConsoleOutput) -> u8 {
             }
         }
         Some(CliCommand::Check { presets, seed }) => headless::check(presets, seed.map(Seed), out),
-        Some(CliCommand::Serve { preset, address, code, when_asked, seed }) => {
-            let clock_mode = if *when_asked { ClockMode::OnRequest } else { ClockMode::WallClock };
-            serve::serve(preset, (*address, code.as_deref(), clock_mode), seed.map(Seed), out)
-        }
+        Some(CliCommand::Serve(args)) => serve::serve(args, out),
         Some(CliCommand::Export(args)) => export::export(args, out),
         Some(CliCommand::Handout(args)) => handout::handout(args, out),
         Some(CliCommand::Link { preset, seed, page }) => link::print_link(preset, seed.map(Seed), page, out),

@@ -14,6 +14,7 @@ mod explanation;
 mod freshness;
 mod goal_attempt;
 mod headless;
+mod journal;
 mod laboratory;
 mod link;
 mod narrate;
@@ -40,7 +41,7 @@ pub use crate::{
         TimelineRewrite,
     },
 };
-pub use actor::{ActorHandle, spawn};
+pub use actor::{ActorHandle, spawn, spawn_with_journal};
 pub use awaited_event::{ANOMALY_SEARCH_LIMIT, AwaitedEvent};
 pub use command_log::SharedCommandLog;
 pub use comparison::CompareWith;
@@ -49,10 +50,15 @@ pub use explanation::Explanation;
 pub use freshness::ReplicaFreshness;
 pub use goal_attempt::{GoalAttempt, GoalProgress, check_goal};
 pub use headless::{ExpectationResult, RunReport, replay, run};
+pub use journal::{
+    file::{EndedSession, JOURNAL_ENDING, JournalFile, JournalFolder},
+    record::{JournalReadError, SavedRun, StatePart, VERSION, encode_journal},
+    writer::JournalWriter,
+};
 pub use laboratory::{
     ExternalCall, Laboratory, LaboratoryOptions, PausedClockPolicy, RequestResult, StaleReadAction,
 };
-pub use link::{LinkError, RunLink, VERSION};
+pub use link::{LinkError, RunLink};
 pub use narrate::{EventCategory, EventLine, Narrator};
 pub use notification::{Notification, StatusMessage};
 pub use observer_knowledge::{LastKnownState, Observer, ObserverKnowledge, ReplicaReport, ReportKind};
@@ -60,7 +66,7 @@ pub use question_outcome::outcome;
 pub use quiescence::why_never;
 pub use request::LaboratoryRequest;
 pub use run_playback::{RunPlayback, paused_snapshot};
-pub use saved::{check_step_limit, decode_session, encode_session, last_line};
+pub use saved::encode_session;
 pub use script::{DEFAULT_LIMIT, LessonPrompt, RunTarget, StepResult};
 pub use server_info::{AccessCodes, ClockMode, ServerInfo};
 pub use snapshot::{

@@ -1,6 +1,7 @@
 //! Everything that differs between Unix, Windows and a web page: the terminal's bytes, threads, signals, other processes, open
 //! files. All three offer the same functions, so no other module asks for the system. `native` has what the first two share.
 
+mod files;
 mod folder;
 #[cfg(not(target_family = "wasm"))]
 mod native;
@@ -23,6 +24,7 @@ use web::{self as here, self as host};
 #[cfg(windows)]
 use windows as here;
 
+pub(crate) use files::{create_private, describe_io_error};
 pub(crate) use folder::user_folder;
 pub(crate) use here::{
     TerminalReader, can_suspend, has_exited, is_writable, plain_output_reason, set_mouse, suspend,

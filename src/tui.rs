@@ -32,6 +32,7 @@ pub mod picture;
 pub mod plate;
 mod qr_code;
 pub mod registry;
+mod resume;
 mod save;
 mod scale;
 mod timebar;
@@ -40,7 +41,6 @@ mod views;
 
 pub use act::shell_quote;
 pub(crate) use qr_code::fit_qr_code;
-pub(crate) use save::describe_io_error;
 
 #[cfg(test)]
 mod tests;

@@ -21,6 +21,8 @@ mod clock;
 mod history;
 #[path = "actor/idle.rs"]
 mod idle;
+#[path = "actor/journal.rs"]
+mod journal;
 #[path = "actor/lesson.rs"]
 mod lesson;
 #[path = "actor/purpose.rs"]

@@ -1,11 +1,16 @@
 //! The cluster answers HTTP: every line of `docs/http.md` is run by a shell, against the real program.
 
+#[path = "http/journal.rs"]
+mod journal;
+#[path = "support/runs.rs"]
+mod runs;
 #[path = "http/truth.rs"]
 mod truth;
 
 use std::{
     io::{BufRead as _, BufReader, Read as _, Write as _},
     net::TcpStream,
+    path::Path,
     process::{Child, Command, Stdio},
 };
 
@@ -20,9 +25,16 @@ struct Server {
 
 impl Server {
     fn start(preset: &str) -> Self {
+        Self::with_state(&[preset], None)
+    }
+
+    /// Without a folder for its state it keeps no journal.
+    fn with_state(arguments: &[&str], state: Option<&Path>) -> Self {
         let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+        command.env_remove("HOME").env("XDG_STATE_HOME", state.unwrap_or(Path::new("")));
         let mut child = command
-            .args(["serve", "--when-asked", preset])
+            .args(["serve", "--when-asked"])
+            .args(arguments)
             .stdout(Stdio::piped())
             .spawn()
             .expect("the program");
@@ -325,7 +337,7 @@ fn who_finds_no_room_is_told_what_there_is_no_room_for() {
         "title: Full\ncluster: {{replicas: [oslo]}}\nkeys: [{keys}]\nclients: [{}]\n",
         clients.join(", ")
     );
-    let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("full.yaml");
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("full.yaml");
     std::fs::write(&path, preset).expect("a file");
     let server = Server::start(path.to_str().expect("UTF-8"));
     for (request, body, why) in [

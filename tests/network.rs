@@ -50,6 +50,7 @@ impl Server {
         let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
         let mut child = command
             .args(["serve", "user-profile", "lan:8080"])
+            .env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"))
             .stdout(Stdio::piped())
             .spawn()
             .expect("the program");

@@ -21,6 +21,8 @@ mod guest;
 mod handout;
 #[path = "screen/keys.rs"]
 mod keys;
+#[path = "screen/kills.rs"]
+mod kills;
 #[path = "screen/lessons.rs"]
 mod lessons;
 #[path = "screen/mouse.rs"]

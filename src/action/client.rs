@@ -7,7 +7,7 @@ use crate::base::NodeId;
 use super::SessionGuarantee;
 
 /// A client's session rules: what a preset states and a command may change while it runs.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientPolicy {
     /// In the order of the enumeration, each once.
     pub guarantees: Vec<SessionGuarantee>,
@@ -69,7 +69,7 @@ pub enum RoutingPolicy {
 }
 
 /// New session rules for a client. `None` leaves a rule as it is.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientChange {
     /// Its own replica. A sticky session moves to it.
     pub node: Option<NodeId>,

@@ -16,7 +16,7 @@ use super::{
     SettingChange,
 };
 
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Command {
     /// A client reads or writes.
     Submit(ClientOperation),
@@ -79,7 +79,7 @@ impl Command {
 
 /// A fault of one message in flight. Replication connections refuse all faults, other connections duplicates, and ordered
 /// links those that would let a message overtake another.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MessageFault {
     /// It arrives now, if no partition stops it.
     Deliver,
@@ -94,7 +94,7 @@ pub enum MessageFault {
 }
 
 /// One operation of a client.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientOperation {
     pub client: ClientId,
     /// The replica that coordinates; `None`: the one the client is attached to.
@@ -107,7 +107,7 @@ pub struct ClientOperation {
     pub wait: Option<ReplicaWait>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum KeyOperation {
     /// Asks for the value.
     Read,
@@ -185,16 +185,16 @@ pub enum CausalContext {
     /// Nothing.
     None,
     /// What some answer was, and everything that led to it.
-    #[serde(skip)]
+    #[cfg_attr(test, schemars(skip))]
     Vector(VersionVector),
     /// As [`Self::Last`], and the write is to be done only if this holds where it is judged: a conditional
     /// write. Nothing is done otherwise.
-    #[serde(skip)]
+    #[cfg_attr(test, schemars(skip))]
     Conditional(WritePrecondition),
 }
 
 /// What must hold for a conditional write.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WritePrecondition {
     /// The key has no value.
     Absent,
@@ -202,7 +202,7 @@ pub enum WritePrecondition {
     LastRead,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HealTarget {
     All,
     One(PartitionId),

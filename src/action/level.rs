@@ -37,7 +37,8 @@ pub enum ConsistencyLevel {
     /// As `quorum`. A read under a primary asks one replica, and returns only what a majority is known to have.
     Majority,
     /// A plain W or R, which has no name.
-    #[serde(skip)]
+    #[serde(untagged)]
+    #[cfg_attr(test, schemars(skip))]
     Exactly(u16),
     /// Reads only, where regions hold one table: how fresh, not how many.
     #[serde(untagged)]

@@ -1,7 +1,7 @@
 //! Faults of one replica and their recovery. One table has their names in presets, exports and the log, their keys on the
 //! screen, and the status of the replica afterwards.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -65,7 +65,7 @@ macro_rules! faults {
     ($($(#[$doc:meta])* $fault:ident $name:literal $key:literal $fact:literal $nemesis:literal $count_key:expr,
         [$($before:ident)*] => $after:ident, $confirmation:literal, $describe:expr;)*) => {
         /// A fault of one replica, or its end.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
         pub enum NodeFault { $($(#[$doc])* $fault,)* }
 
         impl NodeFault {

@@ -153,7 +153,7 @@ impl ClusterSettings {
 }
 
 /// A new value for one setting of the cluster.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SettingChange {
     /// Every delay drawn from now on is multiplied by this percentage.
     LatencyPercent(u32),
@@ -187,7 +187,7 @@ impl<R: Into<ProtocolOption>> From<R> for SettingChange {
 }
 
 /// How many replicas hold each key, as a preset or a command states it.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReplicationFactor {
     /// This number of all replicas, on one ring (Dynamo's N; Cassandra's `SimpleStrategy`).
     InAll(u16),

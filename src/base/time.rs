@@ -3,8 +3,10 @@
 
 use std::{fmt, ops};
 
+use serde::{Deserialize, Serialize};
+
 /// Nanoseconds since the start of the run. Only the scheduler owns it; replicas see [`LocalTime`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub struct SimTime(pub u64);
 
 /// A length of time in nanoseconds.
@@ -17,7 +19,7 @@ pub struct LocalTime(pub i64);
 
 /// A position in a run: after `step` steps (an event or a command each), with the clock at `at`. Several
 /// steps share an instant, so the time alone is not enough.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub struct RunPosition {
     pub step: u64,
     pub at: SimTime,

@@ -20,8 +20,8 @@ use crate::{
     classroom::speaker_notes::SpeakerNotes,
     lab::Snapshot,
     scenario::{Scenario, builtin_text},
-    system::{has_exited, process_id, user_folder, write_private},
-    tui::{describe_io_error, ui::Ui},
+    system::{describe_io_error, has_exited, process_id, user_folder, write_private},
+    tui::ui::Ui,
 };
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -14,6 +14,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
+use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use unicode_width::UnicodeWidthChar;
 
@@ -28,7 +29,7 @@ use crate::{
 pub struct Classroom(watch::Sender<Arc<ClassState>>);
 
 /// The class at one moment.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct ClassState {
     /// All participants who ever joined, also those who left.
     joined: u32,
@@ -46,7 +47,7 @@ pub struct ClassState {
 }
 
 /// The parts of the screen that phones show, too.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScreenSummary {
     pub key: Arc<str>,
     /// The sentence of the lesson.
@@ -56,7 +57,7 @@ pub struct ScreenSummary {
     pub generation: u64,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Participant {
     /// Begins with [`NAME_PREFIX`]. The participant's client in the cluster has the same name.
     pub name: Arc<str>,
@@ -72,7 +73,7 @@ pub struct Participant {
 
 /// The clients of the cluster that belong to one participant. An undo to before the participant joined makes another one
 /// necessary. The name alone does not identify them: an earlier participant may have had it.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub struct ParticipantClients(Mutex<BTreeSet<ClientId>>);
 
 impl ParticipantClients {
@@ -89,21 +90,21 @@ impl ParticipantClients {
     }
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ParticipantStatus {
     Here,
     Removed,
 }
 
 /// Whether the screen shows the names of participants.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NameVisibility {
     #[default]
     Shown,
     Hidden,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClassQuestion {
     pub text: Arc<str>,
     pub choices: Arc<[PredictionChoice]>,
@@ -112,7 +113,7 @@ pub struct ClassQuestion {
     counted: Option<Vec<u32>>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AnswerState {
     /// Participants can vote.
     Open,
@@ -269,6 +270,15 @@ impl Classroom {
         self.change_for_phones(|class| {
             (class.question, class.revealed, class.screen) = (None, None, ScreenSummary::default());
             class.run_version += 1;
+            true
+        });
+    }
+
+    /// Replaces the class by that of a resumed session. Its phones go on with their cookies.
+    pub fn restore(&self, saved: ClassState) {
+        self.change_for_phones(|class| {
+            let run_version = class.run_version.max(saved.run_version) + 1;
+            *class = ClassState { run_version, phone_version: class.phone_version, ..saved };
             true
         });
     }

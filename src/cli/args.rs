@@ -35,6 +35,29 @@ pub(super) struct Args {
 }
 
 #[derive(Debug, clap::Args)]
+pub(super) struct ServeArgs {
+    /// A built-in name, a YAML file, or - for standard input
+    #[arg(required_unless_present = "resume")]
+    pub(super) preset: Option<String>,
+    /// A port of this machine, or an address and a port; lan: others on the network, too, by a code
+    #[arg(value_name = "ADDR", value_parser = crate::serve::parse_address)]
+    pub(super) address: Option<SocketAddr>,
+    /// The code that lets a class take part, where it is open to a network [default: another one each time]
+    #[arg(long, value_name = "WORD", value_parser = crate::serve::parse_join_code)]
+    pub(super) code: Option<String>,
+    /// Let time pass only while a request waits for its answer, and then at once: the same requests have
+    /// the same answers
+    #[arg(long)]
+    pub(super) when_asked: bool,
+    /// Continue the last session, or the last one of PRESET, with its address and codes
+    #[arg(long)]
+    pub(super) resume: bool,
+    /// Run with this seed instead of the preset's
+    #[arg(long, value_name = "N")]
+    pub(super) seed: Option<u64>,
+}
+
+#[derive(Debug, clap::Args)]
 pub(super) struct ScreenArgs {
     /// A preset: a built-in name, a YAML file, a link, or - for standard input [default: favorite-color]
     pub(super) preset: Option<String>,
@@ -150,23 +173,7 @@ pub(super) enum CliCommand {
         seed: Option<u64>,
     },
     /// Let a preset run in real time and answer HTTP, without a screen: docs/http.md
-    Serve {
-        /// A built-in name, a YAML file, or - for standard input
-        preset: String,
-        /// A port of this machine, or an address and a port; lan: others on the network, too, by a code
-        #[arg(value_name = "ADDR", default_value = "", hide_default_value = true, value_parser = crate::serve::parse_address)]
-        address: SocketAddr,
-        /// The code that lets a class take part, where it is open to a network [default: another one each time]
-        #[arg(long, value_name = "WORD", value_parser = crate::serve::parse_join_code)]
-        code: Option<String>,
-        /// Let time pass only while a request waits for its answer, and then at once: the same requests have
-        /// the same answers
-        #[arg(long)]
-        when_asked: bool,
-        /// Run with this seed instead of the preset's
-        #[arg(long, value_name = "N")]
-        seed: Option<u64>,
-    },
+    Serve(ServeArgs),
     /// Run a preset's script and write its whole history down for other programs
     #[command(after_help = EXPORT_HELP)]
     Export(ExportArgs),

@@ -1,6 +1,6 @@
 //! Reads the presets, changes and times that a command line names.
 
-use std::{fs, path::Path, sync::Arc};
+use std::{fs, io::BufReader, path::Path, sync::Arc};
 
 use clap::CommandFactory as _;
 
@@ -9,7 +9,7 @@ use crate::{
     check::run_history::Unmodelled,
     classroom::course::lesson_name,
     export::ExportError,
-    lab::RunLink,
+    lab::{JOURNAL_ENDING, RunLink, SavedRun},
     scenario::{
         LESSON_PREFIX, Scenario, builtin_text, lesson_names,
         problem::{DocumentErrors, RenderStyle, nearest, quoted},
@@ -24,6 +24,9 @@ use super::{
 
 /// Loads a preset by name, path or link, and prints its errors.
 pub(super) fn load(argument: &str, out: &mut ConsoleOutput) -> Option<Arc<Scenario>> {
+    if is_journal(argument) {
+        return load_journal(argument, out);
+    }
     let linked =
         if RunLink::is_link(argument) { linked_preset(argument, out)? } else { Scenario::find(argument) };
     match linked {
@@ -37,6 +40,23 @@ pub(super) fn load(argument: &str, out: &mut ConsoleOutput) -> Option<Arc<Scenar
             None
         }
     }
+}
+
+pub(super) fn is_journal(argument: &str) -> bool {
+    Path::new(argument).extension().is_some_and(|ending| ending == JOURNAL_ENDING)
+}
+
+/// The run of a journal as a saved session.
+fn load_journal(path: &str, out: &mut ConsoleOutput) -> Option<Arc<Scenario>> {
+    let run = fs::File::open(path).map_err(Into::into).and_then(|file| SavedRun::read(BufReader::new(file)));
+    run.iter()
+        .filter_map(SavedRun::damage_warning)
+        .for_each(|warning| out.error(&format!("warning: {warning}")));
+    let session = run.and_then(SavedRun::into_session);
+    session
+        .map(Arc::new)
+        .map_err(|why| out.error(&format!("error: {} cannot be read: {why}", quoted(path))))
+        .ok()
 }
 
 /// The preset that a link carries or names. Prints an error if the link is damaged.
@@ -98,7 +118,11 @@ pub(super) fn apply_changes(
         return Some(scenario);
     }
     match scenario.with_changes(set) {
-        Ok(scenario) => Some(Arc::new(scenario)),
+        // The commands of a journal are no part of its text.
+        Ok(changed) if changed.is_saved_session() && changed.script.len() == 1 => {
+            Some(Arc::new(Scenario { script: scenario.script.clone(), ..changed }))
+        }
+        Ok(changed) => Some(Arc::new(changed)),
         Err(problem) => {
             out.error(&format!("error: --set {problem}"));
             None

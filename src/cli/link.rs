@@ -13,7 +13,7 @@ use crate::{
 
 use super::{
     args::{Args, CliCommand, PageArgs, PresentationArgs},
-    given::load,
+    given::{is_journal, load},
     output::{ConsoleOutput, EXIT_REFUSED},
 };
 
@@ -23,6 +23,9 @@ const PAGE_FILE: &str = "laggard.html";
 const ESCAPED_IN_PATH: &AsciiSet = &CONTROLS.add(b' ').add(b'#').add(b'%').add(b'?');
 
 pub(super) fn print_link(preset: &str, seed: Option<Seed>, page: &PageArgs, out: &mut ConsoleOutput) -> u8 {
+    if is_journal(preset) {
+        return out.refuse("error: a link cannot carry a journal\nhelp: open it on the screen; there Y copies a link to a moment");
+    }
     let Some(scenario) = load(preset, out) else { return EXIT_REFUSED };
     let (address, link) =
         (page.local_address(), RunLink::to_preset(&scenario, seed.unwrap_or(scenario.seed)));

@@ -12,7 +12,8 @@ use crate::{
 use super::{
     args::AppearanceArgs,
     output::{ConsoleOutput, EXIT_REFUSED},
-    screen::{resolve_appearance, runtime},
+    screen::resolve_appearance,
+    serve::runtime,
     settings::ScreenConfig,
 };
 

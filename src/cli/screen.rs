@@ -1,12 +1,15 @@
 //! `laggard [PRESET]`: the screen.
 
-use std::{sync::Arc, thread};
+use std::{net::TcpListener, sync::Arc, thread};
 
 use crate::{
     base::Seed,
     classroom::bookmark::Bookmark,
-    lab::{ClockState, LaboratoryOptions, LaboratoryRequest, RunLink, StaleReadAction, spawn},
-    scenario::{lesson_names, problem::RenderStyle},
+    lab::{
+        ActorHandle, ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, RunLink,
+        ServerInfo, StaleReadAction, StatePart, spawn_with_journal,
+    },
+    scenario::{Scenario, lesson_names, problem::RenderStyle},
     serve,
     system::run_to_end,
     terminal::{
@@ -25,6 +28,7 @@ use super::{
     config,
     given::{expand_lesson_lists, find_lesson, load},
     output::{self, ConsoleOutput, EXIT_REFUSED},
+    serve::{ServerState, runtime, spawn_cluster},
     settings::ScreenConfig,
 };
 
@@ -118,15 +122,9 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut Co
         if served.is_some() || opens_at_end { StaleReadAction::Ignore } else { StaleReadAction::Invite };
     let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running };
     let screen = async move {
-        let (handle, _task) = spawn(scenario, start);
+        let handle = start_actor(scenario, start, &ui, served)?;
         if opens_at_end {
             drop(handle.requests.send(LaboratoryRequest::ToEnd));
-        }
-        if let Some(served) = served {
-            // On a thread of its own: neither the screen nor the cluster waits for the network.
-            let answers = serve::run(served, handle.clone(), Arc::clone(&ui.class));
-            let network = runtime()?;
-            thread::Builder::new().name("network".into()).spawn(move || network.block_on(answers))?;
         }
         // The guard ends with this block, so an error is printed on the restored terminal.
         app::run(&mut guard, ui, handle, appearance.backdrop).await
@@ -135,13 +133,30 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut Co
         .unwrap_or_else(|error| failure(&error))
 }
 
+/// With a server, the cluster and the network have threads of their own, so a terminal that takes no output stops neither.
+fn start_actor(
+    scenario: Arc<Scenario>,
+    start: LaboratoryOptions,
+    ui: &Ui,
+    served: Option<(TcpListener, Arc<ServerInfo>)>,
+) -> std::io::Result<ActorHandle> {
+    let folder = JournalFolder::of_user(|name| std::env::var_os(name));
+    let journal = JournalWriter::new(folder, Arc::clone(&ui.class));
+    let Some((listener, server)) = served else { return Ok(spawn_with_journal(scenario, start, journal).0) };
+    let handle = spawn_cluster(scenario, start, journal)?;
+    handle.keep_state(
+        StatePart::Server,
+        &ServerState { address: listener.local_addr()?, codes: server.codes.clone() },
+    );
+    let answers = serve::run((listener, server), handle.clone(), Arc::clone(&ui.class));
+    let network = runtime()?;
+    thread::Builder::new().name("network".into()).spawn(move || network.block_on(answers))?;
+    Ok(handle)
+}
+
 fn failure(error: &std::io::Error) -> u8 {
     ConsoleOutput::default().error(&format!("laggard: {error}"));
     1
-}
-
-pub(super) fn runtime() -> std::io::Result<tokio::runtime::Runtime> {
-    tokio::runtime::Builder::new_current_thread().enable_all().build()
 }
 
 /// How a screen looks, and which input it takes.

@@ -1,48 +1,154 @@
 //! `laggard serve PRESET [ADDR]`: runs a cluster in real time and answers HTTP until it is interrupted.
 
-use std::{net::SocketAddr, sync::Arc, thread};
+use std::{io, net::SocketAddr, sync::Arc, thread};
+
+use serde::{Deserialize, Serialize};
 
 use super::{
+    args::ServeArgs,
     given::load,
     output::{ConsoleOutput, EXIT_REFUSED},
-    screen::runtime,
 };
 use crate::{
     base::Seed,
-    lab::{ClockMode, ClockState, LaboratoryOptions, ServerInfo, StaleReadAction, spawn},
+    classroom::participants::Classroom,
+    lab::{
+        AccessCodes, ActorHandle, ClockMode, ClockState, JournalFile, JournalFolder, JournalWriter,
+        LaboratoryOptions, LaboratoryRequest, SavedRun, ServerInfo, StaleReadAction, StatePart,
+        spawn_with_journal,
+    },
+    scenario::Scenario,
     serve,
 };
 
-pub(super) fn serve(
-    preset: &str,
-    (address, code, clock_mode): (SocketAddr, Option<&str>, ClockMode),
-    seed: Option<Seed>,
-    out: &mut ConsoleOutput,
-) -> u8 {
-    let Some(scenario) = load(preset, out) else { return EXIT_REFUSED };
-    let (listener, server) = match serve::listen(address, code) {
-        Ok((listener, served)) => (listener, ServerInfo { clock: clock_mode, ..served }),
+/// The address and the codes in a journal. A resumed server takes them again, so that its clients find it.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct ServerState {
+    pub(super) address: SocketAddr,
+    pub(super) codes: Option<AccessCodes>,
+}
+
+/// A session to continue, and its journal.
+type ResumedSession = (Arc<SavedRun>, JournalFile);
+
+pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> u8 {
+    let folder = JournalFolder::of_user(|name| std::env::var_os(name));
+    let Some((scenario, resumed)) = find_run(args, folder.as_ref(), out) else { return EXIT_REFUSED };
+    let earlier: Option<ServerState> = resumed.as_ref().and_then(|(run, _)| run.state(StatePart::Server));
+    let address = args.address.or(earlier.as_ref().map(|earlier| earlier.address));
+    let listening = address.map_or_else(|| serve::parse_address(""), Ok);
+    let (listener, mut server) = match listening.and_then(|at| serve::listen(at, args.code.as_deref())) {
+        Ok(served) => served,
         Err(why) => return out.refuse(&why),
     };
-    out.print(&format!("{}: {}\n", scenario.title, server.startup_text()));
-    out.flush();
-    let clock = if clock_mode == ClockMode::OnRequest { ClockState::Stopped } else { ClockState::Running };
-    let first_stale_read = StaleReadAction::Ignore;
-    let start = LaboratoryOptions { seed: seed.unwrap_or(scenario.seed), first_stale_read, clock };
-    // The cluster has a thread of its own: it does not wait for the network.
-    let result = runtime().and_then(|cluster| {
-        let (handle, task) = {
-            let _here = cluster.enter();
-            spawn(scenario, start)
-        };
-        thread::Builder::new().name("cluster".into()).spawn(move || cluster.block_on(task))?;
-        runtime()?.block_on(serve::run((listener, Arc::new(server)), handle, Arc::default()))
-    });
-    result.map_or_else(
+    server.clock = if args.when_asked { ClockMode::OnRequest } else { ClockMode::WallClock };
+    if let (Some(codes), Some(old)) = (&mut server.codes, earlier.and_then(|earlier| earlier.codes)) {
+        *codes = AccessCodes { join: args.code.clone().unwrap_or(old.join), ..old };
+    }
+    let clock = if args.when_asked { ClockState::Stopped } else { ClockState::Running };
+    let (seed, first_stale_read) = (args.seed.map_or(scenario.seed, Seed), StaleReadAction::Ignore);
+    let class = Arc::<Classroom>::default();
+    let journal = JournalWriter::new(folder, Arc::clone(&class));
+    let serving = async {
+        let start = LaboratoryOptions { seed, first_stale_read, clock };
+        let handle = spawn_cluster(Arc::clone(&scenario), start, journal)?;
+        handle.keep_state(
+            StatePart::Server,
+            &ServerState { address: listener.local_addr()?, codes: server.codes.clone() },
+        );
+        if let Some(session) = resumed {
+            resume(&handle, session, &server, out).await;
+        }
+        out.print(&format!("{}: {}\n", scenario.title, server.startup_text()));
+        out.flush();
+        tokio::spawn(print_journal_failures(handle.clone()));
+        serve::run((listener, Arc::new(server)), handle, class).await
+    };
+    runtime().and_then(|network| network.block_on(serving)).map_or_else(
         |error| {
             out.error(&format!("laggard: {error}"));
             1
         },
         |()| 0,
     )
+}
+
+/// The preset, and with `--resume` its last session. Prints an error if there is neither.
+fn find_run(
+    args: &ServeArgs,
+    folder: Option<&JournalFolder>,
+    out: &mut ConsoleOutput,
+) -> Option<(Arc<Scenario>, Option<ResumedSession>)> {
+    let named = match &args.preset {
+        Some(preset) => Some(load(preset, out)?),
+        None => None,
+    };
+    let text = named.as_ref().map(|scenario| &*scenario.text);
+    let Some(session) = folder.filter(|_| args.resume).and_then(|folder| folder.last_session(text)) else {
+        if args.resume {
+            out.error(match named {
+                Some(_) => "note: this preset has no session to resume, so a new one begins",
+                None => "error: there is no session to resume\nhelp: begin one: laggard serve PRESET",
+            });
+        }
+        return named.map(|scenario| (scenario, None));
+    };
+    let opened = session.open().map_err(|why| {
+        let help = "leave out --resume to begin a new session";
+        out.error(&format!("error: {} cannot be resumed: {why}\nhelp: {help}", session.path.display()));
+    });
+    let (run, file) = opened.ok()?;
+    Some((Arc::clone(&run.scenario), Some((Arc::new(run), file))))
+}
+
+/// Returns when the session is back. Requests wait at the port meanwhile.
+async fn resume(
+    handle: &ActorHandle,
+    (run, file): ResumedSession,
+    server: &ServerInfo,
+    out: &mut ConsoleOutput,
+) {
+    run.damage_warning().into_iter().for_each(|warning| out.error(&format!("warning: {warning}")));
+    handle.resume(Arc::clone(&run), file);
+    let mut snapshots = handle.snapshots.clone();
+    let back =
+        snapshots.wait_for(|it| Arc::ptr_eq(&it.scenario, &run.scenario) && it.notification.number > 0);
+    let message = back.await.ok().and_then(|snapshot| snapshot.notification.message.clone());
+    message.filter(|it| it.is_error()).into_iter().for_each(|why| out.error(&format!("warning: {why}")));
+    if server.clock == ClockMode::WallClock {
+        drop(handle.requests.send(LaboratoryRequest::Play));
+    }
+}
+
+async fn print_journal_failures(mut handle: ActorHandle) {
+    let mut printed = Vec::new();
+    while handle.snapshots.changed().await.is_ok() {
+        let failure = handle.snapshots.borrow().journal_failure.clone();
+        if let Some(failure) = failure.filter(|failure| !printed.contains(failure)) {
+            ConsoleOutput::default().error(&format!("warning: {failure}"));
+            printed.push(failure);
+        }
+    }
+}
+
+/// Starts the actor on a thread of its own: the cluster waits neither for the network nor for a screen.
+pub(super) fn spawn_cluster(
+    scenario: Arc<Scenario>,
+    start: LaboratoryOptions,
+    journal: JournalWriter,
+) -> io::Result<ActorHandle> {
+    let (started, handle) = std::sync::mpsc::channel();
+    let run = move || {
+        let cluster = runtime()?;
+        let _here = cluster.enter();
+        let (handle, task) = spawn_with_journal(scenario, start, journal);
+        drop(started.send(handle));
+        cluster.block_on(task).map_err(io::Error::other)
+    };
+    let thread = thread::Builder::new().name("cluster".into()).spawn(run)?;
+    handle.recv().map_err(|ended| thread.join().ok().and_then(Result::err).unwrap_or(io::Error::other(ended)))
+}
+
+pub(super) fn runtime() -> io::Result<tokio::runtime::Runtime> {
+    tokio::runtime::Builder::new_current_thread().enable_all().build()
 }

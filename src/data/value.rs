@@ -2,8 +2,10 @@
 
 use std::{cmp::Ordering, fmt, sync::Arc};
 
+use serde::{Deserialize, Serialize};
+
 /// A value as a client wrote or reads it. A delete writes a tombstone.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Value {
     Number(i64),
     Text(Arc<str>),
@@ -15,7 +17,7 @@ pub enum Value {
 }
 
 /// An update of a counter (increment, decrement) or a set (add, remove).
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum CrdtUpdate {
     Increment(u32),
     Decrement(u32),

@@ -3,6 +3,8 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
 use crate::base::NodeId;
 
 /// The name of a write: the `counter`-th write of one key that `node` coordinated. Counter 0 names the key's
@@ -14,7 +16,7 @@ pub struct Dot {
 }
 
 /// The timestamp of a write, from its coordinator's clock or from its client. Ordered by time, then by count.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub struct Timestamp {
     /// Nanoseconds for physical and hybrid clocks, the counter for Lamport's.
     pub time: i64,
@@ -77,6 +79,19 @@ impl PartialEq for VersionVector {
 }
 
 impl Eq for VersionVector {}
+
+/// As a list of entries, without their dates.
+impl Serialize for VersionVector {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(self.entries())
+    }
+}
+
+impl<'de> Deserialize<'de> for VersionVector {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Vec::deserialize(deserializer).map(Self::from_entries)
+    }
+}
 
 impl fmt::Debug for VersionVector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -8,25 +8,27 @@
 //! ```
 //!
 //! If nothing is due, it sleeps until the next request. A message keeps the delay that it had when it was sent, so a
-//! change of the settings concerns only later messages.
+//! change of the settings concerns only later messages. The journal has every command before a snapshot or an answer shows
+//! its effect.
 
 use std::{sync::Arc, time::Duration};
 
+use serde::Serialize;
 use tokio::{
     sync::{mpsc, oneshot, watch},
     time::Instant,
 };
 
 use crate::{
-    action::Command,
-    base::{SimDuration, SimTime},
+    action::{Command, KeyOperation},
+    base::{RunPosition, SimDuration, SimTime},
     check::run_history::RunOperation,
     scenario::Scenario,
 };
 
 use super::{
-    CallError, ClockState, CommandSource, ExternalCall, Laboratory, LaboratoryOptions, LaboratoryRequest,
-    Snapshot, Speed, laboratory::PendingCall,
+    CallError, ClockState, CommandSource, ExternalCall, JournalFile, JournalWriter, Laboratory,
+    LaboratoryOptions, LaboratoryRequest, SavedRun, Snapshot, Speed, StatePart, laboratory::PendingCall,
 };
 
 /// The other ends of the actor's channels.
@@ -41,12 +43,18 @@ pub struct ActorHandle {
 
 type Responder<T> = oneshot::Sender<Result<T, CallError>>;
 
+/// The result of a call, with the position of its command if that is a write.
+type CallAnswer = (Responder<RunOperation>, Option<RunPosition>, Result<RunOperation, CallError>);
+
 /// A request with a sender that waits for the result.
 #[derive(Debug)]
 enum ActorMessage {
     Call(ExternalCall, Responder<RunOperation>),
     Commands(Vec<Command>, CommandSource, Responder<()>),
     FreshSnapshot(Responder<()>),
+    AppendJournal(Responder<()>),
+    KeepState(StatePart, serde_json::Value),
+    Resume(Arc<SavedRun>, JournalFile),
 }
 
 impl ActorHandle {
@@ -75,19 +83,45 @@ impl ActorHandle {
         Ok(())
     }
 
-    /// The present state, with the effect of every answered call. Once the actor has ended, it is the last state.
+    /// Returns when the journal has every change of the class so far, unless the disk refuses it.
+    pub async fn append_journal(&self) {
+        drop(self.ask(ActorMessage::AppendJournal).await);
+    }
+
+    /// Puts the state of the screen or the server into the journal of this run and of later ones.
+    pub fn keep_state(&self, part: StatePart, state: &impl Serialize) {
+        drop(
+            self.messages
+                .send(ActorMessage::KeepState(part, serde_json::to_value(state).unwrap_or_default())),
+        );
+    }
+
+    /// Replays a journal in place of the present run, and continues its file. Snapshots show the progress.
+    pub fn resume(&self, run: Arc<SavedRun>, file: JournalFile) {
+        drop(self.messages.send(ActorMessage::Resume(run, file)));
+    }
+
+    /// The present state, with the effect of every earlier request and answered call. Once the actor has ended, it is the last state.
     pub async fn fresh_snapshot(&self) -> Arc<Snapshot> {
         drop(self.ask(ActorMessage::FreshSnapshot).await);
         Arc::clone(&self.snapshots.borrow())
     }
 }
 
-/// Starts the actor on the present runtime; it ends when every handle is gone.
+/// Starts the actor on the present runtime, without a journal. It ends when every handle is gone.
 pub fn spawn(
     scenario: Arc<Scenario>,
     start: LaboratoryOptions,
 ) -> (ActorHandle, tokio::task::JoinHandle<()>) {
-    let mut actor = Actor::new(Laboratory::in_slices(scenario, start));
+    spawn_with_journal(scenario, start, JournalWriter::default())
+}
+
+pub fn spawn_with_journal(
+    scenario: Arc<Scenario>,
+    start: LaboratoryOptions,
+    journal: JournalWriter,
+) -> (ActorHandle, tokio::task::JoinHandle<()>) {
+    let mut actor = Actor::new(Laboratory::in_slices(scenario, start), journal);
     let (requests, inbox) = mpsc::unbounded_channel();
     let (messages, questions) = mpsc::unbounded_channel();
     let (publish, snapshots) = watch::channel(Arc::new(actor.laboratory.snapshot()));
@@ -106,6 +140,7 @@ struct VirtualClock {
 #[derive(Debug)]
 struct Actor {
     laboratory: Laboratory,
+    journal: JournalWriter,
     clock: VirtualClock,
     /// When it last woke by itself.
     woke: Instant,
@@ -116,7 +151,7 @@ struct Actor {
     actual_speed: Option<f64>,
     pending_calls: Vec<(PendingCall, Responder<RunOperation>)>,
     /// Results are sent after the snapshot, because another thread may look there at once.
-    answers: Vec<(Responder<RunOperation>, Result<RunOperation, CallError>)>,
+    answers: Vec<CallAnswer>,
     command_results: Vec<(Responder<()>, Result<(), CallError>)>,
     snapshot_waiters: Vec<Responder<()>>,
     published: Instant,
@@ -147,11 +182,12 @@ fn wall() -> Instant {
 }
 
 impl Actor {
-    fn new(mut laboratory: Laboratory) -> Self {
+    fn new(mut laboratory: Laboratory, journal: JournalWriter) -> Self {
         let (at, speed) = laboratory.take_clock_change().unwrap_or_default();
         let now = wall();
         Self {
             laboratory,
+            journal,
             clock: VirtualClock { wall: now, at, speed },
             woke: now,
             behind: false,
@@ -174,6 +210,7 @@ impl Actor {
         mut messages: mpsc::UnboundedReceiver<ActorMessage>,
         publish: watch::Sender<Arc<Snapshot>>,
     ) {
+        let mut class = self.journal.class().follow();
         loop {
             let wake = self.wake_at();
             let asleep = async {
@@ -193,13 +230,10 @@ impl Actor {
                     }
                     shows
                 }
-                Some(message) = messages.recv() => {
-                    self.catch_up_fully();
-                    let mut shows = self.receive(message);
-                    while let Ok(message) = messages.try_recv() {
-                        shows |= self.receive(message);
-                    }
-                    shows
+                Some(message) = messages.recv() => self.receive_all(message, &mut messages, &mut requests),
+                Ok(()) = class.changed() => {
+                    self.journal.append(&mut self.laboratory);
+                    continue;
                 }
                 () = asleep => {
                     self.woke = wall();
@@ -208,18 +242,48 @@ impl Actor {
                 }
             };
             self.run_for_callers();
+            let failure = self.journal.failure();
+            self.journal.append(&mut self.laboratory);
+            let must_publish = must_publish || failure != self.journal.failure();
             if must_publish || self.publish_due.is_some_and(|at| at <= wall()) {
                 self.publish(&publish);
             } else {
                 self.publish_due.get_or_insert(self.published + self.publish_interval);
             }
-            self.collect_call_results();
-            // The sender may not wait any more.
-            self.answers.drain(..).for_each(|(responder, result)| drop(responder.send(result)));
-            self.command_results.drain(..).for_each(|(responder, result)| drop(responder.send(result)));
+            self.send_results();
             // Other tasks on this thread get a turn, however much there is to do.
             tokio::task::yield_now().await;
         }
+    }
+
+    /// Returns true if the next snapshot must come at once.
+    fn receive_all(
+        &mut self,
+        first: ActorMessage,
+        messages: &mut mpsc::UnboundedReceiver<ActorMessage>,
+        requests: &mut mpsc::UnboundedReceiver<LaboratoryRequest>,
+    ) -> bool {
+        self.catch_up_fully();
+        let (mut shows, mut next) = (false, Some(first));
+        while let Some(message) = next {
+            // A screen on another thread may have sent a request just before this message.
+            while let Ok(request) = requests.try_recv() {
+                shows |= self.handle(request);
+            }
+            shows |= self.receive(message);
+            next = messages.try_recv().ok();
+        }
+        shows
+    }
+
+    fn send_results(&mut self) {
+        self.collect_call_results();
+        // The sender may not wait any more.
+        for (responder, write, result) in self.answers.drain(..) {
+            let is_lost = result.is_ok() && write.is_some_and(|write| !self.journal.has_kept(write));
+            drop(responder.send(if is_lost { Err(CallError::NotKept) } else { result }));
+        }
+        self.command_results.drain(..).for_each(|(responder, result)| drop(responder.send(result)));
     }
 
     fn publish(&mut self, publish: &watch::Sender<Arc<Snapshot>>) {
@@ -229,7 +293,8 @@ impl Actor {
         }
         let began = wall();
         self.measure_speed();
-        let snapshot = Snapshot { actual_speed: self.actual_speed, ..self.laboratory.snapshot() };
+        let (actual_speed, journal_failure) = (self.actual_speed, self.journal.failure());
+        let snapshot = Snapshot { actual_speed, journal_failure, ..self.laboratory.snapshot() };
         publish.send_replace(Arc::new(snapshot));
         self.apply_clock_change();
         (self.published, self.publish_due) = (wall(), burst_end);
@@ -261,23 +326,44 @@ impl Actor {
         let shows = match message {
             ActorMessage::Call(call, responder) => {
                 self.last_call = Some(wall());
-                match self.laboratory.submit_call(call) {
+                // Reads go on while the disk is full: a kill would lose none of their effects that anybody was promised.
+                let room = if call.action == KeyOperation::Read { Ok(()) } else { self.reserve_journal() };
+                match room.and_then(|()| self.laboratory.submit_call(call)) {
                     Ok(pending) => self.pending_calls.push((pending, responder)),
-                    Err(why) => self.answers.push((responder, Err(why))),
+                    Err(why) => self.answers.push((responder, None, Err(why))),
                 }
                 self.name_counts() != names
             }
             ActorMessage::Commands(commands, cause, responder) => {
-                self.command_results.push((responder, self.laboratory.submit_commands(commands, &cause)));
+                let result =
+                    self.reserve_journal().and_then(|()| self.laboratory.submit_commands(commands, &cause));
+                self.command_results.push((responder, result));
                 true
             }
             ActorMessage::FreshSnapshot(responder) => {
                 self.snapshot_waiters.push(responder);
                 true
             }
+            ActorMessage::AppendJournal(responder) => {
+                self.command_results.push((responder, Ok(())));
+                false
+            }
+            ActorMessage::KeepState(part, state) => {
+                self.journal.set_state(part, state);
+                false
+            }
+            ActorMessage::Resume(run, file) => {
+                self.journal.resume(Arc::clone(&run), file);
+                self.laboratory.resume(run);
+                true
+            }
         };
         self.apply_clock_change();
         shows
+    }
+
+    fn reserve_journal(&mut self) -> Result<(), CallError> {
+        self.journal.reserve(&mut self.laboratory).map_err(CallError::DiskFull)
     }
 
     /// The number of keys and of clients.
@@ -305,7 +391,7 @@ impl Actor {
     fn collect_call_results(&mut self) {
         for (call, responder) in std::mem::take(&mut self.pending_calls) {
             match self.laboratory.call_result(&call) {
-                Some(result) => self.answers.push((responder, result)),
+                Some(result) => self.answers.push((responder, call.write_position(), result)),
                 None => self.pending_calls.push((call, responder)),
             }
         }

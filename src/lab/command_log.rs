@@ -49,10 +49,3 @@ impl SharedCommandLog {
         self.pruned.map_or_else(|| Ok(self.iter().take(count).cloned().collect()), Err)
     }
 }
-
-impl PartialEq for SharedCommandLog {
-    fn eq(&self, other: &Self) -> bool {
-        let mut pages = self.pages.iter().zip(&other.pages);
-        self.len() == other.len() && pages.all(|(a, b)| Arc::ptr_eq(a, b) || a == b)
-    }
-}

@@ -14,6 +14,7 @@ mod external_calls;
 mod invitation;
 mod lesson;
 mod replay;
+mod resume;
 mod state;
 mod told_read;
 mod travel;
@@ -23,6 +24,7 @@ mod tests;
 
 pub(super) use external_calls::PendingCall;
 pub use external_calls::{ExternalCall, PausedClockPolicy};
+pub(super) use state::StoryProgress;
 pub use state::{Laboratory, LaboratoryOptions, StaleReadAction};
 
 use std::sync::Arc;
@@ -39,6 +41,7 @@ use super::{
     comparison::ComparisonRun,
     events::events_since,
     quiescence,
+    saved::check_texts,
     script::{DEFAULT_LIMIT, RunTarget, StepResult},
     snapshot::write_outcomes,
 };
@@ -310,6 +313,9 @@ impl Laboratory {
         if self.goal_attempt.as_ref().is_some_and(|attempt| !attempt.allows_command(&self.timeline)) {
             return self.notify(StatusMessage::NoActionLeft);
         }
+        if commands.iter().try_for_each(check_texts).is_err() {
+            return self.notify(StatusMessage::InvalidText);
+        }
         if let Err(refused) = self.apply_commands(commands, cause) {
             self.notify(refused);
         }
@@ -335,6 +341,7 @@ impl Laboratory {
     fn replace_with(&mut self, fresh: Self) {
         let old = std::mem::replace(self, fresh);
         self.notification.number += old.notification.number;
+        self.run_number = old.run_number + 1;
         (self.write_outcomes, self.slice) = (old.write_outcomes, old.slice);
         self.deferred_requests = old.deferred_requests;
         self.cache.diagrams = old.cache.diagrams;

@@ -19,10 +19,7 @@ use crate::{
     scenario::{LESSON_PREFIX, Scenario, builtin_presets, builtin_text},
 };
 
-use super::{Snapshot, saved};
-
-/// The same seed and commands give the same run only in the same version.
-pub const VERSION: &str = env!("CARGO_PKG_VERSION");
+use super::{Snapshot, VERSION, saved};
 
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');
 

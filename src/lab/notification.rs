@@ -18,6 +18,7 @@ impl StatusMessage {
             Self::NewBranch
                 | Self::StoryRestarted
                 | Self::SavedSession
+                | Self::Resumed(_)
                 | Self::Undone(_)
                 | Self::UndoneInThePast(_)
                 | Self::DoneAgain(_)

@@ -9,16 +9,17 @@
 
 mod script_encoder;
 
-use std::sync::Arc;
-
 use crate::{
     action::Command,
     base::{RunPosition, Seed, SimDuration},
+    data::Value,
     scenario::{
         Scenario, StepAction, StepTiming,
         file::{StepConfig, to_inline_yaml},
-        limits::MAX_STEPS,
+        limits::{MAX_KEY_LENGTH, MAX_STEPS, MAX_VALUE_LENGTH},
+        locate::is_forbidden,
     },
+    sentences::CallError,
 };
 
 use super::LoggedCommand;
@@ -67,7 +68,7 @@ pub fn encode_session(
 }
 
 /// Refuses a log that is too long for a preset, before thousands of lines are written in vain.
-pub fn check_step_limit(commands: usize) -> Result<(), String> {
+fn check_step_limit(commands: usize) -> Result<(), String> {
     if commands < MAX_STEPS {
         return Ok(());
     }
@@ -80,7 +81,7 @@ pub(super) fn as_step(scenario: &Scenario, command: &Command) -> Option<String> 
 }
 
 /// The last line of a saved session marks its end.
-pub fn last_line(end: RunPosition) -> String {
+fn last_line(end: RunPosition) -> String {
     step_line(end, StepConfig { note: Some(END_NOTE.into()), ..StepConfig::default() })
 }
 
@@ -155,9 +156,18 @@ fn unsupported_command(LoggedCommand { at, command, .. }: &LoggedCommand) -> Str
     format!("the session is not saved: a preset cannot express the {} at {}", command.name(), at.at)
 }
 
-/// Reads a text of [`encode_session`]. An incomplete last line, left by a killed process, is ignored.
-pub fn decode_session(text: &str) -> Option<Arc<Scenario>> {
-    let complete = text.rfind('\n').map_or(text, |end| &text[..=end]);
-    let scenario = Scenario::from_text("a session", complete.as_bytes()).ok()?;
-    scenario.is_saved_session().then(|| Arc::new(scenario))
+/// Refuses a command with a key, a value or a name that no preset can contain: the session could not be saved as one.
+pub(super) fn check_texts(command: &Command) -> Result<(), CallError> {
+    let is_plain = |text: &str| !text.chars().any(|c| c.is_control() || is_forbidden(c));
+    let fits = |text: &str, most: usize| is_plain(text) && text.chars().count() <= most;
+    let is_valid = match command {
+        Command::AddKey(key) => fits(key, MAX_KEY_LENGTH) && !key.trim().is_empty(),
+        Command::Join(client) => is_plain(&client.name),
+        Command::Submit(operation) => match operation.action.argument() {
+            Some(Value::Text(text)) => fits(&text, MAX_VALUE_LENGTH),
+            _ => true,
+        },
+        _ => true,
+    };
+    if is_valid { Ok(()) } else { Err(CallError::InvalidText) }
 }

@@ -3,6 +3,8 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use crate::{
     action::{ClientOperation, Condition, ReadCondition},
     base::{ClientId, RunPosition, Seed, SimDuration, SimTime},
@@ -84,6 +86,14 @@ pub(super) struct ScriptRunner {
     done_at: SimTime,
     /// By step: when it was done. Valid for the steps before `next`.
     step_ends: Vec<SimTime>,
+}
+
+/// The fields of the same names in a [`ScriptRunner`], for a journal.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct ScriptPosition {
+    next: usize,
+    acted_at: Option<SimTime>,
+    done_at: SimTime,
 }
 
 impl RunTarget {
@@ -211,6 +221,24 @@ impl ScriptRunner {
         self.next
     }
 
+    pub(super) fn position(&self) -> ScriptPosition {
+        ScriptPosition { next: self.next, acted_at: self.acted_at, done_at: self.done_at }
+    }
+
+    pub(super) fn set_position(&mut self, ScriptPosition { next, acted_at, done_at }: ScriptPosition) {
+        let steps = self.scenario.script.len();
+        (self.next, self.acted_at, self.done_at) =
+            (next.min(steps), acted_at.filter(|_| next < steps), done_at);
+    }
+
+    /// Ends a step at the playhead without performing its action. `None` if the script has no such step.
+    pub(super) fn repeat_step(&mut self, index: usize, timeline: &Timeline) -> Option<StepResult> {
+        let scenario = Arc::clone(&self.scenario);
+        let step = scenario.script.get(index)?;
+        self.next = index;
+        Some(self.finish(step, timeline, None))
+    }
+
     /// The step that gave this command, if it has begun.
     fn performed(&self, logged: &LoggedCommand) -> Option<usize> {
         let CommandSource::Script(line) = logged.cause else { return None };
@@ -278,14 +306,20 @@ impl ScriptRunner {
             match target.state(timeline) {
                 None => return RunnerPoll::Pending(target),
                 Some(true) => {}
-                Some(false) => return self.finish(step, timeline, Some(failure_reason(&target, timeline))),
+                Some(false) => {
+                    return RunnerPoll::StepDone(self.finish(
+                        step,
+                        timeline,
+                        Some(failure_reason(&target, timeline)),
+                    ));
+                }
             }
         }
         if self.acted_at.is_some() {
-            return self.finish(step, timeline, None);
+            return RunnerPoll::StepDone(self.finish(step, timeline, None));
         }
         if let Err(why) = perform(step, timeline) {
-            return self.finish(step, timeline, Some(why));
+            return RunnerPoll::StepDone(self.finish(step, timeline, Some(why)));
         }
         self.acted_at = Some(timeline.position().at);
         self.poll(timeline)
@@ -311,7 +345,7 @@ impl ScriptRunner {
         }
     }
 
-    fn finish(&mut self, step: &ScriptStep, timeline: &Timeline, failed: Option<String>) -> RunnerPoll {
+    fn finish(&mut self, step: &ScriptStep, timeline: &Timeline, failed: Option<String>) -> StepResult {
         let index = self.next;
         self.end_step(timeline.position().at);
         let verdicts = if failed.is_none() { verdicts(step, timeline) } else { Vec::new() };
@@ -323,7 +357,7 @@ impl ScriptRunner {
             _ => None,
         };
         let judged = judged_choice(step, timeline);
-        RunnerPoll::StepDone(StepResult { step: index, line: step.line, said, judged, verdicts, failed })
+        StepResult { step: index, line: step.line, said, judged, verdicts, failed }
     }
 }
 

@@ -2,6 +2,8 @@
 
 use std::net::SocketAddr;
 
+use serde::{Deserialize, Serialize};
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerInfo {
     /// At least one, and never 0.0.0.0. The address that phones most likely reach comes first.
@@ -20,7 +22,7 @@ pub enum ClockMode {
 }
 
 /// Requests from the network need one of these codes.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccessCodes {
     /// Lets a class read and write. It is short, and everybody may see it.
     pub join: String,

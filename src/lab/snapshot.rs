@@ -94,6 +94,8 @@ pub struct Snapshot {
     pub run_until: Option<String>,
     /// The replay that everything else waits for, with its progress.
     pub replay_status: Option<String>,
+    /// A warning while a kill would lose something.
+    pub journal_failure: Option<Arc<str>>,
     /// The anomaly that will stop the clock; the inner `None` stands for any.
     pub breakpoint: Option<Option<AnomalyKind>>,
     pub verdicts: Vec<PropertyVerdict>,
@@ -292,6 +294,7 @@ impl Snapshot {
             goal_attempt: None,
             run_until: None,
             replay_status: None,
+            journal_failure: None,
             breakpoint: None,
             verdicts: Vec::new(),
             badges: clients.map(|client| ledger.guarantee_tallies(client)).collect(),

@@ -2,11 +2,13 @@
 
 use std::{fmt, sync::Arc};
 
+use serde::{Deserialize, Serialize};
+
 use crate::base::{Probability, RandomStream, SimDuration};
 
 /// A distribution of delays. Logarithms, powers and cosines come from `libm`, so that every platform
 /// draws the same bits.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum LatencyDistribution {
     /// Always the same.
     Fixed(SimDuration),

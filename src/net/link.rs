@@ -2,12 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use serde::{Deserialize, Serialize};
+
 use crate::base::{NodeId, Probability, RandomPurpose, Seed, SimDuration, SimTime};
 
 use super::LatencyDistribution;
 
 /// Whether a message may overtake earlier ones on the same link.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DeliveryOrder {
     Fifo,
     Unordered,
@@ -23,7 +25,7 @@ pub struct LinkProfile {
 }
 
 /// A change of one link property during a run. Affects messages that are sent afterwards.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum LinkChange {
     Delay(LatencyDistribution),
     Loss(Probability),
@@ -32,7 +34,7 @@ pub enum LinkChange {
 }
 
 /// The links that a change affects.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LinkSelector {
     /// Every link.
     All,

@@ -3,10 +3,12 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use crate::base::{NodeId, PartitionId, SimTime};
 
 /// The links that a partition cuts.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PartitionShape {
     /// Groups that cannot reach each other; nodes in no group form one more.
     Groups(Vec<Vec<NodeId>>),

@@ -10,6 +10,7 @@ mod deserializer;
 mod syntax_mistakes;
 mod tree;
 
+pub use build::is_forbidden;
 use syntax_mistakes::{SyntaxMistake, find_mistake};
 use tree::{ByteRange, DocumentNode};
 pub use tree::{DocumentTree, MAX_BYTES, MAX_NESTING, MAX_VALUES};

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use super::{file::Lesson, what_if::PresetChange};
+use serde::{Deserialize, Serialize};
+
 use crate::{
     action::{ClientSpec, ClusterSettings, Command, Condition},
     base::{ClientId, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime},
@@ -135,7 +137,7 @@ pub enum StepAction {
     Pause(SimDuration),
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PredictionChoice {
     pub letter: char,
     pub text: Arc<str>,

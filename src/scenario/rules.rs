@@ -65,6 +65,7 @@ pub(super) fn constraints(name: &str) -> &'static [KeyConstraint] {
         "WriteStep" => {
             &[AtMostOne { of: &["level", "wait"] }, AtMostOne { of: &["if_absent", "if_version", "context"] }]
         }
+        "DeleteStep" => &[AtMostOne { of: &["if_absent", "if_version", "context"] }],
         _ => &[],
     }
 }

@@ -100,7 +100,7 @@ pub enum Refusal {
     NeedsHistory,
     #[error("{key} does nothing here; {help} shows every key")]
     UnknownKey { key: char, help: String },
-    #[error("no session was cut short: there is nothing to resume")]
+    #[error("there is no earlier session: nothing to resume")]
     NothingToResume,
     /// The text for a mistake in a typed line, or for an error of the system.
     #[error("{0}")]

@@ -32,6 +32,14 @@ pub enum CallError {
     Forgotten,
     #[error("This client has read or written another version last. Nothing was done.")]
     VersionMismatch,
+    #[error("A key, a value or a name is blank, too long, or has an invisible character. Nothing was done.")]
+    InvalidText,
+    /// With the reason why the disk takes no more.
+    #[error("The session's journal cannot keep this write: {0}. Nothing was done.")]
+    DiskFull(String),
+    /// The disk has failed although it had room.
+    #[error("The session's journal could not keep this write.")]
+    NotKept,
     #[error("{}", refusal_text(.0))]
     Refused(#[from] CommandError),
     /// The laboratory has ended.
@@ -58,7 +66,11 @@ impl CallError {
                 "Let it run (the space bar on its screen), then ask again; or wait for it, with the header Prefer: wait=60."
             }
             Self::Replaying => "Ask again in a moment.",
-            Self::PausedDuringCall | Self::Forgotten => unknown_outcome_advice(OperationKind::Write),
+            Self::InvalidText => "Use visible text on one line. Pasted text may hide U+FEFF or U+2028.",
+            Self::DiskFull(_) => "Free some space on the disk of the server, then ask again.",
+            Self::PausedDuringCall | Self::Forgotten | Self::NotKept => {
+                unknown_outcome_advice(OperationKind::Write)
+            }
             Self::Reverted => "Ask again: the request then belongs to the present run.",
             Self::VersionMismatch => {
                 "Read it again by the same client (a cookie client=NAME), and send its ETag with If-Match."

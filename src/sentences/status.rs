@@ -39,6 +39,8 @@ pub enum StatusMessage {
     StoryRestarted,
     #[error("this saved session plays again by itself; End goes to its end")]
     SavedSession,
+    #[error("the session is back, paused at {0}")]
+    Resumed(SimTime),
     /// With the name of the command and its client; as in the next two.
     #[error("undone: {0}")]
     Undone(String),
@@ -70,6 +72,8 @@ pub enum StatusMessage {
 
     #[error(transparent)]
     Refused(#[from] CommandError),
+    #[error("not done: the text is blank, too long, or has an invisible character")]
+    InvalidText,
     #[error(transparent)]
     CannotTravel(#[from] CannotTravel),
     #[error("never: {}", CannotTravel::Quiescent)]

@@ -110,6 +110,9 @@ impl From<CallError> for HttpError {
                 return Self::temporary(error.to_string(), error.advice());
             }
             CallError::PausedDuringCall | CallError::Forgotten => StatusCode::GATEWAY_TIMEOUT,
+            CallError::InvalidText => StatusCode::BAD_REQUEST,
+            CallError::DiskFull(_) => StatusCode::INSUFFICIENT_STORAGE,
+            CallError::NotKept => StatusCode::INTERNAL_SERVER_ERROR,
             CallError::Reverted => StatusCode::CONFLICT,
             CallError::VersionMismatch => StatusCode::PRECONDITION_FAILED,
             CallError::Refused(refused) => match refused {

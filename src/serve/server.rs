@@ -4,8 +4,10 @@ use std::{io, net::TcpListener, sync::Arc};
 
 use axum::{
     Router,
+    extract::{Request, State},
     http::StatusCode,
-    middleware,
+    middleware::{self, Next},
+    response::Response,
     routing::{MethodRouter, get, post},
 };
 
@@ -68,9 +70,24 @@ pub async fn run(
             let advice = "GET reads a value, PUT writes it (curl -X PUT -d ...), POST changes the cluster (curl -d ...).";
             HttpError::new(StatusCode::METHOD_NOT_ALLOWED, "That address takes another method.", advice)
         })
+        .layer(middleware::from_fn_with_state((Arc::clone(&class), handle.clone()), keep_class))
         .layer(middleware::from_fn(read_body))
         .layer(middleware::from_fn_with_state(server, authorize))
         .with_state(Arc::new(ClusterService::new(handle, clock_source, class)));
     accept(listener, routes).await;
     Ok(())
+}
+
+/// A name, a vote or a session is in the journal before its answer goes out.
+async fn keep_class(
+    State((class, handle)): State<(Arc<Classroom>, ActorHandle)>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let before = class.state();
+    let response = next.run(request).await;
+    if !Arc::ptr_eq(&before, &class.state()) {
+        handle.append_journal().await;
+    }
+    response
 }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::{
@@ -27,7 +28,7 @@ pub struct LoggedCommand {
 }
 
 /// The origin of a command.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CommandSource {
     /// A key on the keyboard, by the name that people read.
     Key(Arc<str>),
@@ -93,6 +94,10 @@ pub struct Timeline {
     pub(super) anomalies_at_end: Option<Anomalies>,
     /// The limit for the log.
     pub(super) max_commands: usize,
+    /// The number of forgotten commands before the log.
+    pub(super) pruned_commands: usize,
+    /// See [`Self::take_first_change`].
+    pub(super) first_change: Option<usize>,
 }
 
 impl Timeline {
@@ -120,6 +125,8 @@ impl Timeline {
             generation: 0,
             anomalies_at_end: None,
             max_commands: MAX_COMMANDS,
+            pruned_commands: 0,
+            first_change: None,
         }
     }
 
@@ -214,6 +221,22 @@ impl Timeline {
         self.cursor
     }
 
+    /// The number of forgotten commands before the log.
+    pub fn pruned_commands(&self) -> usize {
+        self.pruned_commands
+    }
+
+    /// The index of the first command that was removed or replaced since the last call. Forgotten commands count.
+    pub fn take_first_change(&mut self) -> Option<usize> {
+        self.first_change.take()
+    }
+
+    /// The log changes from this index on.
+    pub(super) fn note_change(&mut self, index: usize) {
+        let index = self.pruned_commands + index;
+        self.first_change = Some(self.first_change.map_or(index, |earlier| earlier.min(index)));
+    }
+
     /// The command that submitted `op`; `None` for one of the workload.
     pub fn logged_op(&self, op: OperationId) -> Option<&LoggedCommand> {
         let from = self.log.partition_point(|logged| logged.op < op);
@@ -297,6 +320,7 @@ impl Timeline {
         });
         self.log.drain(..gone);
         self.cursor -= gone;
+        self.pruned_commands += gone;
         self.generation += 1;
     }
 
@@ -326,6 +350,7 @@ impl Timeline {
     /// Ends the line at the playhead and forgets its future.
     pub fn truncate_future(&mut self) {
         let at = self.position();
+        self.note_change(self.cursor);
         self.log.truncate(self.cursor);
         self.keyframes.truncate_after(at.step);
         self.journal.truncate_after(at.step);

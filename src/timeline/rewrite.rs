@@ -116,9 +116,14 @@ impl Timeline {
 
     /// The last position that this line shares with another line of the same run, which has this log and this end.
     pub fn fork_point(&self, log: &[LoggedCommand], end: RunPosition) -> RunPosition {
-        let common = self.log.iter().zip(log).take_while(|(a, b)| a == b).count();
+        let common = self.shared_commands(log);
         let leaves = |log: &[LoggedCommand], end| log.get(common).map_or(end, |logged| logged.at);
         leaves(&self.log, self.end).min(leaves(log, end))
+    }
+
+    /// The number of commands with which both logs begin.
+    fn shared_commands(&self, log: &[LoggedCommand]) -> usize {
+        self.log.iter().zip(log).take_while(|(a, b)| a == b).count()
     }
 
     /// A branch as a separate line, at a position before the two separate.
@@ -153,6 +158,7 @@ impl Timeline {
     /// Replaces this line by a completed rewrite.
     pub fn replace_with(&mut self, rewrite: TimelineRewrite) -> RewriteKind {
         let TimelineRewrite { line, kind, .. } = rewrite;
+        self.note_change(self.shared_commands(&line.log));
         let (here, mut undone) = (self.position(), std::mem::take(&mut self.undone));
         match &kind {
             RewriteKind::Undone(taken) => {
@@ -174,7 +180,16 @@ impl Timeline {
             }
         }
         let (branches, generation) = (std::mem::take(&mut self.branches), self.generation + 1);
-        *self = Self { undone, branches, generation, anomalies_at_end: None, ..line };
+        let Self { pruned_commands, first_change, .. } = *self;
+        *self = Self {
+            undone,
+            branches,
+            generation,
+            anomalies_at_end: None,
+            pruned_commands,
+            first_change,
+            ..line
+        };
         kind
     }
 }

@@ -7,7 +7,7 @@ use tokio::{sync::watch, time::Instant};
 
 use crate::{
     classroom::{bookmark::BookmarkWriter, participants::ClassState},
-    lab::{ActorHandle, LaboratoryRequest, Snapshot},
+    lab::{ActorHandle, JournalFolder, LaboratoryRequest, Snapshot},
     scenario::Scenario,
     sentences::Refusal,
     system::{
@@ -26,7 +26,8 @@ use crate::{
 use super::{
     draw::draw,
     registry::{self, Action, KeymapLayer, lookup},
-    save::{self, ScreenRecording, SessionAutosave},
+    resume::SessionResumer,
+    save::{self, ScreenRecording},
     ui::{Effect, Motion, Ui},
 };
 
@@ -39,13 +40,16 @@ pub async fn run(
 ) -> io::Result<u8> {
     let mut input = InputStream::start(guard)?;
     let mut app = App::new(ui, actor);
-    if let Some(signal) = app.run(&mut input, &mut backdrop).await? {
+    let signal = app.run(&mut input, &mut backdrop).await?;
+    // The journal notes the exact time while the clock stands.
+    send(&app.actor, LaboratoryRequest::Pause);
+    app.actor.append_journal().await;
+    if let Some(signal) = signal {
         return Ok(signal.exit_status());
     }
     // A recording also plays without its end, so a full disk is no error here.
     drop(app.recording.map(|recording| recording.finish(app.screen.area().as_size(), now())));
     input.await_answer().await;
-    app.autosave.close();
     Ok(0)
 }
 
@@ -54,26 +58,21 @@ struct App {
     actor: ActorHandle,
     screen: Screen<TerminalSink>,
     recording: Option<ScreenRecording>,
-    autosave: SessionAutosave,
+    resumer: SessionResumer,
     bookmark: BookmarkWriter,
     /// The time of the next picture while something moves.
     next_frame: Option<Instant>,
 }
 
 impl App {
-    /// Offers to resume a session that was cut short. An imported history is no session.
+    /// Offers to resume the last session. An imported history is no session.
     fn new(mut ui: Ui, actor: ActorHandle) -> Self {
         let variable = |name: &str| std::env::var_os(name);
-        let autosave = SessionAutosave::open(|name| variable(name).filter(|_| ui.history().is_none()), now());
-        if let Some(interrupted) = &autosave.interrupted {
-            let key = registry::key_in(KeymapLayer::Main, Action::Resume).unwrap_or_default();
-            let before = ui.status.line.take().map_or_else(String::new, |line| format!("{line}; "));
-            let title = &interrupted.scenario.title;
-            ui.status.show(format!("{before}a session was cut short: {key} resumes it ({title})"));
-        }
+        let folder = JournalFolder::of_user(variable).filter(|_| ui.history().is_none());
+        let resumer = SessionResumer::new(folder.as_ref(), &mut ui);
         let screen = Screen::on_terminal(input::size());
         let bookmark = BookmarkWriter::new(variable);
-        Self { ui, actor, screen, recording: None, autosave, bookmark, next_frame: None }
+        Self { ui, actor, screen, recording: None, resumer, bookmark, next_frame: None }
     }
 
     /// Gives the signal that ended the program; `None` if the user quit.
@@ -85,11 +84,9 @@ impl App {
         let mut class = self.ui.class.follow();
         loop {
             let mut snapshot = self.take_snapshot();
-            let saved = [
-                self.autosave.save_if_changed(&snapshot, now),
-                self.bookmark.save_if_changed(&self.ui, &snapshot),
-            ];
-            saved.into_iter().filter_map(Result::err).for_each(|why| self.ui.status.warn(why));
+            if let Err(why) = self.bookmark.save_if_changed(&self.ui, &snapshot) {
+                self.ui.status.warn(why);
+            }
             if self.draw(&snapshot).is_err() {
                 return Ok(Some(TerminationSignal::HANGUP));
             }
@@ -112,17 +109,15 @@ impl App {
                 has_request |= self.run_effect(effect, &snapshot);
             }
             if has_request {
-                // The next key acts on the result of this one. Actor and screen share one thread, and the actor handles
-                // requests first, so its next snapshot is the answer. `next_event` notices if the actor is gone.
-                self.actor.snapshots.mark_unchanged();
-                let _ = self.actor.snapshots.changed().await;
+                // The next key acts on the result of this one. `next_event` notices if the actor is gone.
+                self.actor.fresh_snapshot().await;
             }
         }
     }
 
     fn take_snapshot(&mut self) -> Arc<Snapshot> {
         let snapshot = Arc::clone(&self.actor.snapshots.borrow_and_update());
-        self.ui.on_snapshot(&snapshot);
+        self.resumer.on_snapshot(&mut self.ui, &snapshot, &self.actor);
         snapshot
     }
 
@@ -138,7 +133,7 @@ impl App {
         let judges = self.ui.history().is_some_and(|history| history.history_verdict().is_none());
         let moves = judges || is_animated(snapshot);
         let next_frame = self.next_frame.or_else(|| Some(now() + self.ui.options.motion.frame_interval()?));
-        self.next_frame = next_frame.filter(|_| moves).or(self.autosave.next_write_at);
+        self.next_frame = next_frame.filter(|_| moves);
         Ok(())
     }
 
@@ -171,7 +166,7 @@ impl App {
                     Err(_) => return Err(io::Error::other("the network actor has stopped")),
                 },
                 Ok(()) = class.changed() => return Ok(None),
-                // The actor shares the thread and has its turn first.
+                // The actor may share the thread, and has its turn first.
                 () = tokio::task::yield_now(), if ui.views.operations.is_searching() => return Ok(None),
                 // The actor answers with a snapshot, which is drawn then.
                 () = sleep_until(*next_frame) => {
@@ -222,15 +217,7 @@ impl App {
                 Err(problems) => Err(problems.to_string()),
             },
             Effect::Resume => {
-                let Some(interrupted) = &self.autosave.interrupted else {
-                    self.ui.status.refuse(Refusal::NothingToResume);
-                    return false;
-                };
-                let scenario = Arc::clone(&interrupted.scenario);
-                self.load(Arc::clone(&scenario));
-                self.ui.hide_participant_names(&scenario);
-                send(&self.actor, LaboratoryRequest::ToEnd);
-                return true;
+                return self.resumer.resume(&self.actor).map_err(|why| self.ui.status.refuse(why)).is_ok();
             }
             Effect::SaveSession | Effect::Screenshot | Effect::ToggleRecording => {
                 let result = match effect {

@@ -177,6 +177,11 @@ impl Ui {
     /// Forgets what belonged to the last preset.
     pub(crate) fn reset(&mut self) {
         self.class.reset();
+        self.reset_screen();
+    }
+
+    /// As [`Self::reset`], but the class stays as it is.
+    pub(crate) fn reset_screen(&mut self) {
         let new = Self::new(self.theme, self.glyphs);
         let old = mem::replace(self, new);
         (self.status, self.class, self.options) = (old.status, old.class, old.options);

@@ -4,12 +4,12 @@ use std::{cell::RefCell, sync::Arc};
 
 use laggard::{
     action::{
-        CausalContext, ClientOperation, Command, KeyOperation, MessageFault, OperationKind, PromotionMethod,
-        ReadPreference, SettingChange, WritePropagation,
+        ClientOperation, Command, KeyOperation, MessageFault, OperationKind, PromotionMethod, ReadPreference,
+        SettingChange, WritePropagation,
     },
     base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration},
     data::Value,
-    lab::{CommandSource, Timeline, encode_session, run},
+    lab::{CommandSource, SavedRun, Timeline, encode_journal, encode_session, run},
     net::PartitionShape,
     scenario::{Scenario, builtin_presets, builtin_text},
     sim::Fact,
@@ -74,12 +74,8 @@ fn has_a_key(command: &Command, timeline: &Timeline) -> bool {
     let others = timeline.simulation().scenario().replicas.len() - 1;
     match command {
         Command::Submit(ask) => {
-            let plain = match &ask.action {
-                KeyOperation::Write { value: Value::Tombstone, context, stamp } => {
-                    *context == CausalContext::Last && stamp.is_none()
-                }
-                KeyOperation::Write { .. } | KeyOperation::Read | KeyOperation::Update(_) => true,
-            };
+            let plain =
+                !matches!(ask.action, KeyOperation::Write { value: Value::Tombstone, stamp: Some(_), .. });
             let regional = settings.regions().is_some();
             let written = gossips && ask.action.kind() == OperationKind::Write;
             plain
@@ -233,4 +229,38 @@ fn a_saved_session_is_the_same_run_for_every_command_that_has_a_key() {
     let lacks = |word: &&str| !said.contains(&format!(" {word}: ")) && !said.contains(&format!("{{{word}: "));
     let missing: Vec<&str> = WORDS.into_iter().filter(lacks).collect();
     assert!(missing.is_empty(), "{missing:?} were never saved");
+}
+
+#[test]
+fn a_journal_has_every_command_exactly() {
+    let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 0..=40);
+    for (name, _) in builtin_presets() {
+        let scenario = Arc::new(Scenario::find(name).expect("a built-in preset"));
+        for_draws(6, 31, &draws, |moves| {
+            let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(7));
+            for draws in &moves {
+                let mut dice = Dice::new(draws);
+                let is_special = dice.below(5) == 0;
+                let step = if is_special {
+                    Move::Give(special(&mut dice, &timeline))
+                } else {
+                    any_move(&mut dice, &scenario)
+                };
+                match step {
+                    Move::Give(command) => drop(timeline.apply(command, CommandSource::Program)),
+                    Move::Advance(_) | Move::Steps(_) => make(&mut timeline, &step),
+                }
+            }
+            let text = encode_journal(&scenario, Seed(7), timeline.log(), timeline.position());
+            let session = SavedRun::read(text.as_bytes()).and_then(SavedRun::into_session);
+            let session = Arc::new(session.map_err(|why| TestCaseError::fail(format!("{name}: {why}")))?);
+            let mut again = run(&session, session.seed, |_, _| {}).timeline;
+            again.seek(timeline.position());
+            let commands =
+                |line: &Timeline| line.log().iter().map(|it| (it.at, it.command.clone())).collect::<Vec<_>>();
+            prop_assert_eq!(commands(&again), commands(&timeline), "{}", text);
+            prop_assert_eq!(picture(&again), picture(&timeline), "{}", name);
+            Ok(())
+        });
+    }
 }

@@ -2,10 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    lab::{decode_session, encode_session},
-    scenario::Scenario,
-};
+use laggard::{lab::encode_session, scenario::Scenario};
 
 use crate::support::{everywhere, play, scenario};
 
@@ -72,7 +69,7 @@ fn a_bound_survives_saving_the_session() {
     let timeline = laggard::lab::Timeline::new(Arc::clone(&before), before.seed);
     let text =
         encode_session(&before, before.seed, timeline.log(), timeline.position()).expect("it can be saved");
-    let after: Arc<Scenario> = decode_session(&text).expect("a session");
+    let after = Arc::new(Scenario::from_text("saved", text.as_bytes()).expect("a session"));
     assert_eq!(after.settings, before.settings);
     assert_ne!(after.settings.clocks, scenario(&phone("hlc", "")).settings.clocks);
 }

@@ -55,7 +55,9 @@ fn each_case_passes_and_its_saved_session_has_the_same_outcomes() {
         let (timeline, seed) = (&report.timeline, report.timeline.seed());
         let saved =
             lab::encode_session(timeline.simulation().scenario(), seed, timeline.log(), timeline.end());
-        let loaded = lab::decode_session(&saved.expect("a session that can be saved")).expect("a session");
+        let loaded = Arc::new(
+            Scenario::from_text("saved", saved.expect("a saved session").as_bytes()).expect("a session"),
+        );
         assert_eq!(outcomes(&lab::run(&loaded, seed, |_, _| {})), outcomes(&report));
     }
 }

@@ -40,7 +40,7 @@ fn what_a_full_disk_refuses_is_told_until_it_is_heeded_and_leaves_no_file() {
     pty.send("\x13");
     heed(&mut pty, "not saved: file size limit reached (laggard-favorite-color.cast)");
     pty.send("w");
-    heed(&mut pty, "a kill would lose this session: file size limit reached");
+    heed(&mut pty, "a kill would lose the last commands: file size limit reached");
     // It is known by now; and each of several is heeded by itself.
     pty.send("wsS");
     heed(&mut pty, "(laggard-favorite-color.yaml)");

@@ -66,32 +66,31 @@ fn s_saves_a_preset_that_does_it_all_again_and_writes_over_nothing() {
     pty.send("\x1b[F");
     pty.wait_text("▲ green");
     ended(&mut pty);
-    assert_eq!(journals(&folder), Vec::<PathBuf>::new(), "a normal end leaves no journal");
 }
 
 #[test]
-fn a_killed_session_is_offered_resumed_and_gone_after_a_normal_end() {
+fn the_last_session_is_offered_and_resumed_after_a_kill_a_quit_and_ctrl_c() {
     let folder = folder("killed-session");
-    let mut pty = start(at_home(&folder, &[]), 80, 24);
-    pty.send(" w");
-    pty.wait_text("▲ green");
-    assert_eq!(journals(&folder).len(), 1);
-    pty.signal(Signal::KILL);
-    pty.wait_exit();
-    let garbage = folder.join("state/laggard/session-999999999.yaml");
-    fs::write(&garbage, b"\xff\x00{: [").expect("a file");
-    let mut pty = start(at_home(&folder, &["quorum"]), 80, 24);
-    pty.wait_text("a session was cut short: U resumes it");
-    pty.send("U");
-    pty.wait_text("▲ green");
-    pty.send("uw");
-    pty.send("q");
-    assert_eq!(pty.wait_exit(), 0);
-    assert_eq!(journals(&folder), [garbage]);
     let mut pty = start(at_home(&folder, &[]), 80, 24);
     pty.send("U");
     pty.wait_text("nothing to resume");
-    ended(&mut pty);
+    pty.send(" w");
+    pty.wait_text("▲ green");
+    let mut beside = start(at_home(&folder, &[]), 80, 24);
+    beside.send("U");
+    beside.wait_text("nothing to resume");
+    pty.signal(Signal::KILL);
+    pty.wait_exit();
+    fs::write(folder.join("state/laggard/session-999.journal"), b"\xff\x00{: [").expect("a file");
+    for keys in ["q", "W\x03", "q"] {
+        let mut pty = start(at_home(&folder, &["quorum"]), 80, 24);
+        pty.wait_text("U resumes the last session");
+        pty.send("U");
+        pty.wait_text("▲ green");
+        pty.send(keys);
+        pty.wait_exit();
+    }
+    assert_eq!(journals(&folder).len(), 2);
 }
 
 #[test]

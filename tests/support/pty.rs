@@ -124,6 +124,11 @@ impl Pty {
 
     pub(crate) fn resize(&self, width: u16, height: u16) {
         self.look().parser.set_size(side(height), side(width));
+        self.set_size(width, height);
+    }
+
+    /// Tells only the program of a new size.
+    pub(crate) fn set_size(&self, width: u16, height: u16) {
         self.master.resize(pty_size(width, height)).expect("a new size");
     }
 

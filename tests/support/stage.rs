@@ -8,10 +8,11 @@ use laggard::{
         KeyOperation, SettingChange,
     },
     base::{ClientId, KeyId, NodeId, Seed, SimDuration, SimTime},
+    classroom::participants::Classroom,
     data::Value,
     lab::{
-        ActorHandle, ClockState, CommandSource, LaboratoryOptions, LaboratoryRequest, Snapshot,
-        StaleReadAction, spawn,
+        ActorHandle, ClockState, CommandSource, JournalFolder, JournalWriter, LaboratoryOptions,
+        LaboratoryRequest, Snapshot, StaleReadAction, spawn, spawn_with_journal,
     },
     scenario::{Scenario, ScriptStep, StepAction, StepTiming},
 };
@@ -54,6 +55,14 @@ impl Stage {
             Arc::new(scenario),
             LaboratoryOptions { seed: Seed(42), first_stale_read, clock: ClockState::Running },
         );
+        Self { handle, task, begun: wall() }
+    }
+
+    pub(crate) fn with_journal(scenario: Scenario, folder: &JournalFolder, class: &Arc<Classroom>) -> Self {
+        let (seed, first_stale_read) = (Seed(42), StaleReadAction::Ignore);
+        let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running };
+        let journal = JournalWriter::new(Some(folder.clone()), Arc::clone(class));
+        let (handle, task) = spawn_with_journal(Arc::new(scenario), start, journal);
         Self { handle, task, begun: wall() }
     }
 

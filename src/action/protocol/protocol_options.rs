@@ -65,7 +65,7 @@ macro_rules! rules {
         $($value:ident $told:literal $means:literal,)*
     })*) => {
         /// A rule of a protocol that has one word for each of its values.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
         pub enum ProtocolOption { $($(#[doc = $doc])* $rule($rule),)* }
 
         /// Those that a step of a script sets, by their keys.

@@ -10,6 +10,7 @@ use crate::{
         args::AppearanceArgs,
         output::{ConsoleOutput, EXIT_REFUSED},
         screen,
+        serve::runtime,
         settings::ScreenConfig,
     },
     lab::{ClockState, LaboratoryOptions, LaboratoryRequest, StaleReadAction, spawn},
@@ -48,7 +49,7 @@ pub(super) fn run(
             return out.refuse(&format!("laggard: {why}; without --screen the verdict is printed"));
         }
     };
-    let result = screen::runtime().and_then(|runtime| {
+    let result = runtime().and_then(|runtime| {
         runtime.block_on(async {
             let start = LaboratoryOptions {
                 seed: Seed(0),

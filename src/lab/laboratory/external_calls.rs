@@ -9,10 +9,10 @@ use std::sync::Arc;
 
 use crate::{
     action::{ClientOperation, ClientSpec, Command, ConsistencyLevel, KeyOperation, OperationKind},
-    base::{ClientId, KeyId, NodeId, SimTime, WriteId},
+    base::{ClientId, KeyId, NodeId, RunPosition, SimTime, WriteId},
     check::run_history::RunOperation,
     classroom::participants::ParticipantClients,
-    lab::{ClockState, CommandSource, LoggedCommand, StatusMessage},
+    lab::{ClockState, CommandSource, LoggedCommand, StatusMessage, saved::check_texts},
     sentences::CallError,
     sim::CommandError,
 };
@@ -61,6 +61,12 @@ impl PendingCall {
         self.when_paused == PausedClockPolicy::Advance
     }
 
+    /// The position of its command, unless that is a read.
+    pub(in crate::lab) fn write_position(&self) -> Option<RunPosition> {
+        let is_read = matches!(&self.logged.command, Command::Submit(it) if it.action == KeyOperation::Read);
+        (!is_read).then_some(self.logged.at)
+    }
+
     /// Nothing will ever happen again, so the call must not wait.
     pub(in crate::lab) fn give_up(&mut self) {
         self.when_paused = PausedClockPolicy::Reject;
@@ -99,6 +105,7 @@ impl Laboratory {
         }
         let key = known.unwrap_or(next_key);
         commands.push(Command::Submit(ClientOperation { client, node, key, action, level, wait: None }));
+        commands.iter().try_for_each(check_texts)?;
         if commands.len() > 1 || is_changed {
             // A refused call must leave no new key and no new client behind.
             let mut dry_run = simulation.clone();

@@ -10,7 +10,7 @@ use crate::{
     lab::{
         ClockState, CommandSource, CompareWith, LessonPrompt, LoggedCommand, ScriptView, StatusMessage,
         StepResult, Timeline,
-        script::{DEFAULT_LIMIT, RunTarget, RunnerPoll},
+        script::{DEFAULT_LIMIT, RunTarget, RunnerPoll, ScriptPosition},
         step_focus::is_prompt,
     },
     scenario::{ScriptStep, StepAction, StepTiming},
@@ -220,9 +220,7 @@ impl Laboratory {
         }
         let was_in_past = self.timeline.is_in_past();
         let poll = self.runner.poll(&mut self.timeline);
-        if let Some(focus) = self.runner.new_focus(self.script.focus.as_ref()) {
-            self.focus = focus.key.unwrap_or(self.focus);
-            self.script.focus = Some(focus);
+        if self.follow_step_focus() {
             self.update_lesson_comparison();
         }
         match poll {
@@ -247,6 +245,32 @@ impl Laboratory {
                 false
             }
         }
+    }
+
+    /// Returns true if another step has begun.
+    fn follow_step_focus(&mut self) -> bool {
+        let Some(focus) = self.runner.new_focus(self.script.focus.as_ref()) else { return false };
+        self.focus = focus.key.unwrap_or(self.focus);
+        self.script.focus = Some(focus);
+        true
+    }
+
+    /// Ends a step of a resumed run at the playhead. The journal has given its command already.
+    pub(super) fn repeat_performed_step(&mut self, step: usize) {
+        if let Some(result) = self.runner.repeat_step(step, &self.timeline) {
+            self.follow_step_focus();
+            self.finish_step(result);
+        }
+    }
+
+    pub(super) fn continue_script_at(&mut self, position: ScriptPosition) {
+        self.runner.set_position(position);
+        // The script of a saved session has no step that the screen follows.
+        if !self.scenario.is_saved_session() {
+            self.follow_step_focus();
+        }
+        self.update_lesson_comparison();
+        self.refresh_script_view();
     }
 
     fn finish_step(&mut self, result: StepResult) -> bool {

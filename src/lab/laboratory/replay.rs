@@ -7,7 +7,7 @@ use crate::{
     action::Command,
     base::RunPosition,
     lab::{
-        CannotTravel, ClockState, GoalAttempt, RewriteKind, StatusMessage, TimelineRewrite,
+        CannotTravel, ClockState, GoalAttempt, RewriteKind, SavedRun, StatusMessage, TimelineRewrite,
         comparison::ComparisonRun,
         script::{ScriptRunner, SessionReplay},
     },
@@ -35,12 +35,16 @@ impl Laboratory {
         let more = match &mut self.replay {
             Some(PendingReplay::Line(rewrite)) => rewrite.advance(steps),
             Some(PendingReplay::Session(_, session)) => session.advance(steps),
+            Some(PendingReplay::Journal(fresh, journal)) => fresh.advance_journal(journal, steps),
             None => return false,
         };
         if !more {
             match self.replay.take() {
                 Some(PendingReplay::Line(rewrite)) => self.apply_rewrite(rewrite),
                 Some(PendingReplay::Session(fresh, session)) => self.open_saved(*fresh, session),
+                Some(PendingReplay::Journal(fresh, _)) => {
+                    self.replace_with(Self { first_stale_read: self.first_stale_read, ..*fresh });
+                }
                 None => {}
             }
             self.clock_changed = true;
@@ -95,6 +99,9 @@ impl Laboratory {
                 (what, rewrite.progress())
             }
             PendingReplay::Session(_, session) => ("as it was saved".into(), session.progress()),
+            PendingReplay::Journal(_, journal) => {
+                ("as it ended".into(), (journal.commands * 100 / journal.run.commands.len().max(1)) as u64)
+            }
         };
         Some(format!("playing the session again {what}: {progress} %"))
     }
@@ -161,6 +168,12 @@ impl Laboratory {
         }
     }
 
+    /// Replays the run of a journal to its end, and stops the clock there. The story goes on where it was.
+    pub(in crate::lab) fn resume(&mut self, run: Arc<SavedRun>) {
+        let (fresh, journal) = Self::for_journal(run);
+        self.start_replay(PendingReplay::Journal(Box::new(fresh), journal));
+    }
+
     fn open_saved(&mut self, mut fresh: Self, session: SessionReplay) {
         let (timeline, failed) = session.end();
         fresh.timeline = timeline;
@@ -170,6 +183,7 @@ impl Laboratory {
         fresh.refresh_script_view();
         self.replace_with(fresh);
     }
+
     /// Begins the preset again, so that the user can try to reach its goal.
     pub(super) fn try_goal(&mut self) {
         let Some(goal) = self.scenario.goal.clone() else { return };

@@ -2,15 +2,17 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use crate::{
     base::{KeyId, RunPosition, Seed, SimTime},
     check::{AnomalyKind, ConsistencyChecker},
     lab::{
-        ClockState, GoalAttempt, LaboratoryRequest, Notification, Observer, ScriptView, SharedCommandLog,
-        Speed, StatusMessage, Timeline, TimelineRewrite,
+        ClockState, GoalAttempt, LaboratoryRequest, Notification, Observer, SavedRun, ScriptView,
+        SharedCommandLog, Speed, StatusMessage, Timeline, TimelineRewrite,
         comparison::ComparisonRun,
         events::SnapshotCache,
-        script::{RunTarget, ScriptRunner, SessionReplay, StepResult},
+        script::{RunTarget, ScriptPosition, ScriptRunner, SessionReplay, StepResult},
     },
     scenario::{PresetChange, Scenario},
 };
@@ -76,12 +78,40 @@ pub(super) enum PendingReplay {
     Line(TimelineRewrite),
     /// A saved session, and the laboratory that will show it.
     Session(Box<Laboratory>, SessionReplay),
+    /// The same for a journal.
+    Journal(Box<Laboratory>, JournalReplay),
+}
+
+#[derive(Debug)]
+pub(super) struct JournalReplay {
+    pub(super) run: Arc<SavedRun>,
+    pub(super) story: StoryProgress,
+    /// The number of commands and of steps of the story that were repeated so far.
+    pub(super) commands: usize,
+    pub(super) steps: usize,
+}
+
+/// How far the script has come, for a journal.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(in crate::lab) struct StoryProgress {
+    /// Each performed step, with the playhead after it.
+    pub(super) performed: Vec<(usize, RunPosition)>,
+    pub(super) position: ScriptPosition,
+    /// The user tries to reach the goal of the lesson.
+    pub(super) is_attempt: bool,
+}
+
+impl StoryProgress {
+    pub(in crate::lab) fn has_begun(&self) -> bool {
+        !self.performed.is_empty()
+    }
 }
 
 #[derive(Debug)]
 pub struct Laboratory {
     pub(super) scenario: Arc<Scenario>,
     pub(super) timeline: Timeline,
+    pub(super) run_number: u64,
     pub(super) clock: ClockState,
     /// The last choice of the user. A stale read or the script can stop the clock without changing it.
     pub(super) chosen_clock: ClockState,
@@ -137,6 +167,7 @@ impl Laboratory {
     pub fn new(scenario: Arc<Scenario>, start: LaboratoryOptions) -> Self {
         let mut laboratory = Self {
             timeline: Timeline::new(Arc::clone(&scenario), start.seed),
+            run_number: 0,
             clock: start.clock,
             chosen_clock: ClockState::Running,
             speed: Speed::NORMAL,

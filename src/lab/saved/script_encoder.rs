@@ -118,42 +118,35 @@ impl<'a> ScriptEncoder<'a> {
         let level = operation.level.map(level);
         match operation.action {
             KeyOperation::Read => step.read = Some(file::ReadStep { by, at, key, level }),
-            KeyOperation::Write { value: Value::Tombstone, context, stamp: None } => {
-                let if_version = match context {
-                    CausalContext::Last => None,
-                    CausalContext::Conditional(WritePrecondition::LastRead) => {
-                        Some(file::VersionPrecondition::Last)
-                    }
-                    _ => return None,
-                };
-                step.delete = Some(file::DeleteStep { by, at, key, level, if_version });
-            }
             KeyOperation::Write { value, context, stamp } => {
                 let requires = |precondition| context == CausalContext::Conditional(precondition);
-                let wait = |wait: ReplicaWait| file::ReplicaWaitConfig {
+                let if_absent = requires(WritePrecondition::Absent).then_some(true);
+                let if_version =
+                    requires(WritePrecondition::LastRead).then_some(file::VersionPrecondition::Last);
+                let context = self.write_context(&context);
+                if value.is_tombstone() && stamp.is_none() {
+                    step.delete =
+                        Some(file::DeleteStep { by, at, key, level, context, if_version, if_absent });
+                    return Some(());
+                }
+                let wait = operation.wait.map(|wait: ReplicaWait| file::ReplicaWaitConfig {
                     replicas: Some(wait.replicas.into()),
                     timeout: Some(wait.timeout),
-                };
-                step.write = Some(file::WriteStep {
+                });
+                let (value, stamp) = (literal(&value)?, stamp.map(|stamp| SignedDuration(stamp.time)));
+                let write = file::WriteStep {
                     by,
                     at,
                     key,
-                    value: literal(&value)?,
+                    value,
                     level,
-                    stamp: stamp.map(|stamp| SignedDuration(stamp.time)),
-                    wait: operation.wait.map(wait),
-                    if_absent: requires(WritePrecondition::Absent).then_some(true),
-                    if_version: requires(WritePrecondition::LastRead)
-                        .then_some(file::VersionPrecondition::Last),
-                    context: match context {
-                        CausalContext::None => Some(file::WriteContext::Word(CausalContext::None)),
-                        CausalContext::Vector(vector) => {
-                            let entry = |(actor, count)| (self.scenario.actor_name(actor), count);
-                            Some(file::WriteContext::Vector(vector.entries().map(entry).collect()))
-                        }
-                        CausalContext::Last | CausalContext::Conditional(_) => None,
-                    },
-                });
+                    stamp,
+                    wait,
+                    if_absent,
+                    if_version,
+                    context,
+                };
+                step.write = Some(write);
             }
             KeyOperation::Update(CrdtUpdate::Increment(amount)) => {
                 step.increment = Some(file::CounterStep { by, at, key, amount: Some(amount.into()), level });
@@ -169,6 +162,17 @@ impl<'a> ScriptEncoder<'a> {
             }
         }
         Some(())
+    }
+
+    fn write_context(&self, context: &CausalContext) -> Option<file::WriteContext> {
+        match context {
+            CausalContext::None => Some(file::WriteContext::Word(CausalContext::None)),
+            CausalContext::Vector(vector) => {
+                let entry = |(actor, count)| (self.scenario.actor_name(actor), count);
+                Some(file::WriteContext::Vector(vector.entries().map(entry).collect()))
+            }
+            CausalContext::Last | CausalContext::Conditional(_) => None,
+        }
     }
 
     fn partition(&self, name: Option<&str>, shape: PartitionShape, step: &mut StepConfig) {

@@ -158,7 +158,7 @@ pub enum Quorum {
 }
 
 /// Periodic background repair: every `every`, each replica exchanges data with `fan_out` others.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AntiEntropy {
     pub every: SimDuration,
     pub style: AntiEntropyMode,

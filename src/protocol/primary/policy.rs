@@ -149,7 +149,7 @@ pub struct MonitorRules {
 
 /// Waiting for replicas after a write (Redis: `WAIT`). The answer says how many have it, even if they are too
 /// few.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplicaWait {
     pub replicas: u16,
     /// [`SimDuration::ZERO`]: for ever.

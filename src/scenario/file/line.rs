@@ -3,6 +3,8 @@
 use serde::Serialize;
 use serde_yaml::Value;
 
+use crate::scenario::locate::is_forbidden;
+
 /// A part of a preset on one line.
 pub fn to_inline_yaml(part: &impl Serialize) -> String {
     // This cannot fail: all keys are text.
@@ -22,8 +24,12 @@ fn write_value(value: &Value) -> String {
         }
         Value::String(text) if is_plain(text) => text.clone(),
         // JSON has quotes that YAML reads, and numbers alike.
-        other => serde_json::to_string(other).unwrap_or_default(),
+        other => serde_json::to_string(other).unwrap_or_default().chars().map(escape_forbidden).collect(),
     }
+}
+
+fn escape_forbidden(c: char) -> String {
+    if is_forbidden(c) { format!("\\u{:04x}", u32::from(c)) } else { c.into() }
 }
 
 /// True if YAML reads the text as text without quotes.

@@ -1,6 +1,11 @@
 //! Quantities with a unit, which [`units`](crate::scenario::units) reads and writes.
 
-use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
+use std::fmt;
+
+use serde::{
+    Deserialize, Deserializer, Serialize, Serializer,
+    de::{self, Error as _, Visitor},
+};
 
 use crate::action::SpeculationDelay;
 use crate::base::{Probability, SimDuration};
@@ -34,13 +39,36 @@ pub struct ByteSize(pub u64);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClockDrift(pub i32);
 
+/// Reads the text of a quantity. Zero has no unit, so it may come as a number.
+struct QuantityText;
+
+impl Visitor<'_> for QuantityText {
+    type Value = String;
+
+    fn expecting(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str("a number with its unit")
+    }
+
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<String, E> {
+        Ok(text.to_owned())
+    }
+
+    fn visit_u64<E: de::Error>(self, number: u64) -> Result<String, E> {
+        Ok(number.to_string())
+    }
+
+    fn visit_i64<E: de::Error>(self, number: i64) -> Result<String, E> {
+        Ok(number.to_string())
+    }
+}
+
 /// How a quantity is read and described; and written, where a saved session has it.
 macro_rules! quantity {
     ($quantity:ty => $name:literal $unit:literal $pattern:literal $shown:literal, $read:expr $(, $write:expr)?) => {
         impl<'de> Deserialize<'de> for $quantity {
             fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
                 let read: fn(&str) -> Result<Self, UnitError> = $read;
-                read(&String::deserialize(deserializer)?).map_err(D::Error::custom)
+                read(&deserializer.deserialize_any(QuantityText)?).map_err(D::Error::custom)
             }
         }
 

@@ -233,8 +233,12 @@ pub struct DeleteStep {
     pub key: String,
     /// How many replicas must store the deletion. Default: the client's level.
     pub level: Option<ConsistencyLevelConfig>,
+    /// The versions that the client has read before, as for a write. Default: `last`.
+    pub context: Option<WriteContext>,
     /// Under a primary: it is refused unless the key still has this version.
     pub if_version: Option<VersionPrecondition>,
+    /// Under a primary: it is refused if the key has a value.
+    pub if_absent: Option<bool>,
 }
 
 /// A client counts up or down.

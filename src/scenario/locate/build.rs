@@ -396,7 +396,7 @@ fn control_error((offset, c): (usize, char)) -> (usize, String) {
 }
 
 /// Characters that YAML forbids, and line breaks that its two versions read differently.
-fn is_forbidden(c: char) -> bool {
+pub fn is_forbidden(c: char) -> bool {
     match c {
         '\t' | '\n' | '\r' => false,
         '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}' => true,

@@ -24,6 +24,9 @@ use super::{LevelUsage, PresetResolver, key_id, script::ScriptState};
 pub(super) type OperationFields<'a> =
     (&'a Option<String>, &'a Option<String>, &'a str, Option<ConsistencyLevelConfig>);
 
+/// The fields `context`, `if_absent` and `if_version` of a write or a delete.
+type ContextFields<'a> = (Option<&'a WriteContext>, Option<bool>, Option<VersionPrecondition>);
+
 impl PresetResolver<'_> {
     pub(super) fn command(
         &mut self,
@@ -90,7 +93,17 @@ impl PresetResolver<'_> {
     fn write(&mut self, write: &WriteStep, at: PathRef) -> Command {
         self.require_register(&write.key, "written", at);
         let value = self.value(&write.value, &at.key("value"));
-        let context = match (&write.context, write.if_absent, write.if_version) {
+        let context = self.causal_context((write.context.as_ref(), write.if_absent, write.if_version), at);
+        let stamp = write.stamp.map(|stamp| Timestamp::at(self.offset(stamp, &at.key("stamp"))));
+        let fields = (&write.by, &write.at, &*write.key, write.level);
+        let action = KeyOperation::Write { value, context, stamp };
+        let operation = self.operation(fields, LevelUsage::Write, action, at);
+        let wait = write.wait.as_ref().map(|wait| self.wait(wait, &at.key("wait")));
+        Command::Submit(ClientOperation { wait, ..operation })
+    }
+
+    fn causal_context(&mut self, fields: ContextFields, at: PathRef) -> CausalContext {
+        match fields {
             (_, Some(true), _) => self.conditional_write(WritePrecondition::Absent, &at.key("if_absent")),
             (_, _, Some(VersionPrecondition::Last)) => {
                 self.conditional_write(WritePrecondition::LastRead, &at.key("if_version"))
@@ -98,13 +111,7 @@ impl PresetResolver<'_> {
             (Some(WriteContext::Vector(vector)), ..) => self.vector_context(vector, &at.key("context")),
             (Some(WriteContext::Word(context)), ..) => context.clone(),
             (None, ..) => CausalContext::default(),
-        };
-        let stamp = write.stamp.map(|stamp| Timestamp::at(self.offset(stamp, &at.key("stamp"))));
-        let fields = (&write.by, &write.at, &*write.key, write.level);
-        let action = KeyOperation::Write { value, context, stamp };
-        let operation = self.operation(fields, LevelUsage::Write, action, at);
-        let wait = write.wait.as_ref().map(|wait| self.wait(wait, &at.key("wait")));
-        Command::Submit(ClientOperation { wait, ..operation })
+        }
     }
 
     /// A version vector by the names of the screen: `ams`, and `ams#2` for the second disk of ams.
@@ -131,9 +138,7 @@ impl PresetResolver<'_> {
     fn delete(&mut self, delete: &DeleteStep, at: PathRef) -> Command {
         self.require_register(&delete.key, "deleted", at);
         let fields = (&delete.by, &delete.at, &*delete.key, delete.level);
-        let context = delete.if_version.map_or(CausalContext::Last, |VersionPrecondition::Last| {
-            self.conditional_write(WritePrecondition::LastRead, &at.key("if_version"))
-        });
+        let context = self.causal_context((delete.context.as_ref(), delete.if_absent, delete.if_version), at);
         let action = KeyOperation::Write { value: Value::Tombstone, context, stamp: None };
         self.submit(fields, LevelUsage::Write, action, at)
     }

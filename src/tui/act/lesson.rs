@@ -3,13 +3,12 @@
 use std::{mem, sync::Arc};
 
 use crate::{
-    action::Command,
     classroom::{
         course,
-        participants::{AnswerState, NAME_PREFIX, NameVisibility, ScreenSummary},
+        participants::{AnswerState, NameVisibility, ScreenSummary},
     },
     lab::{GoalAttempt, GoalProgress, LaboratoryRequest, LessonPrompt, Snapshot, outcome},
-    scenario::{Goal, Scenario, ScriptStep, StepAction},
+    scenario::Goal,
     sentences::Refusal,
     tui::{
         registry::{self, Action, ActionGroup, KeymapLayer},
@@ -193,14 +192,5 @@ impl Ui {
             NameVisibility::Hidden => format!("names are hidden; {key} shows them"),
             NameVisibility::Shown => format!("names are shown; {key} hides them"),
         })
-    }
-
-    /// Hides the names in a resumed session in which participants joined by phone: its file does not say whether they were
-    /// hidden.
-    pub(crate) fn hide_participant_names(&mut self, session: &Scenario) {
-        let joins = |step: &ScriptStep| matches!(&step.action, StepAction::Do(Command::Join(client)) if client.name.starts_with(NAME_PREFIX));
-        if self.class.state().names == NameVisibility::Shown && session.script.iter().any(joins) {
-            self.toggle_names();
-        }
     }
 }

@@ -222,7 +222,7 @@ actions! {
     Save "save" Program Hidden "save", Main: key('s') =>
         "Save the session up to now as a preset in the working directory: it replays identically.",
     Resume "resume" Program Hidden "resume", Main: key('U') =>
-        "Take up the session that was cut short by a kill or a crash, where it ended.",
+        "Resume the last session where it ended, also after a kill: its run, its story, its class and their votes.",
     Screenshot "screenshot" Program Hidden "screenshot", Main: key('S') =>
         "Save the screen as an SVG picture in the working directory.",
     Record "record" Program Hidden "record" also "video", Main Question: Control('s') =>

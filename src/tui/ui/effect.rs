@@ -24,7 +24,7 @@ pub enum Effect {
     Action(Action),
     /// Saves the session as a preset.
     SaveSession,
-    /// Resumes the session that was cut short.
+    /// Resumes the last session.
     Resume,
     /// Saves the screen as SVG.
     Screenshot,

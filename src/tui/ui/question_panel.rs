@@ -3,6 +3,8 @@
 
 use std::{mem, sync::Arc};
 
+use serde::{Deserialize, Serialize};
+
 use crate::{
     classroom::participants::{AnswerState, ClassQuestion, ClassState},
     lab::Snapshot,
@@ -14,7 +16,7 @@ use crate::{
 /// By answer.
 pub(crate) type Votes = [u32; 5];
 
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct QuestionPanel {
     pub(crate) phase: QuestionPhase,
     /// The script step that follows the question.
@@ -31,7 +33,7 @@ pub(crate) struct QuestionPanel {
     pub(crate) results: Vec<QuestionResult>,
 }
 
-#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum QuestionPhase {
     Open,
     /// The vote is over, and the run has not reached the answer yet.
@@ -43,7 +45,7 @@ pub(crate) enum QuestionPhase {
 }
 
 /// Values have the signs that they have on the cards.
-#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum ChoiceKind {
     #[default]
     Values,
@@ -51,7 +53,7 @@ pub(crate) enum ChoiceKind {
     Statements,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct QuestionResult {
     pub(crate) step: usize,
     pub(crate) question: Arc<str>,

@@ -1,0 +1,148 @@
+//! The files of journals. A process locks the journal that it writes, and the system unlocks it when the process ends. So a
+//! journal without a lock can be resumed, whichever process has the old process id now.
+
+use std::{
+    ffi::OsString,
+    fs::{self, File, TryLockError},
+    io::{self, BufReader, ErrorKind, Seek as _, SeekFrom, Write as _},
+    path::{Path, PathBuf},
+};
+
+use super::record::{JournalReadError, SavedRun, read_header};
+use crate::system::{create_private, user_folder};
+
+pub const JOURNAL_ENDING: &str = "journal";
+/// A new journal removes the ended ones beyond this number, the oldest first.
+const KEPT_JOURNALS: usize = 20;
+/// The file grows by this many spare bytes at a time.
+const RESERVE_STEP: u64 = 16 << 10;
+
+/// The folder with the user's journals.
+#[derive(Debug, Clone)]
+pub struct JournalFolder(pub PathBuf);
+
+/// A journal that no process writes any more.
+#[derive(Debug, Clone)]
+pub struct EndedSession {
+    pub path: PathBuf,
+    pub title: String,
+}
+
+/// A locked journal.
+#[derive(Debug)]
+pub struct JournalFile {
+    path: PathBuf,
+    file: File,
+    /// The bytes of the records. Blanks without a line break may follow: see [`Self::reserve`].
+    length: u64,
+    reserved: u64,
+}
+
+impl JournalFolder {
+    /// `None` if the system has no folder for state. `variable` looks up an environment variable.
+    pub fn of_user(variable: impl Fn(&str) -> Option<OsString>) -> Option<Self> {
+        user_folder(variable, ["XDG_STATE_HOME", ".local/state", "LOCALAPPDATA"]).map(Self)
+    }
+
+    /// The session that ended last; with `preset`, the last one whose preset has this text.
+    pub fn last_session(&self, preset: Option<&str>) -> Option<EndedSession> {
+        self.journals().into_iter().find_map(|(_, path)| {
+            let (header, _) = read_header(&mut BufReader::new(open_unlocked(&path).ok()?)).ok()?;
+            let session = EndedSession { path, title: header.title };
+            preset.is_none_or(|text| *text == *header.preset).then_some(session)
+        })
+    }
+
+    /// All journals with their numbers, the last written first.
+    fn journals(&self) -> Vec<(u64, PathBuf)> {
+        let journal = |entry: fs::DirEntry| {
+            let name = entry.file_name().into_string().ok()?;
+            let number = name.strip_prefix("session-")?.strip_suffix(JOURNAL_ENDING)?.strip_suffix('.')?;
+            let metadata = entry.metadata().ok().filter(fs::Metadata::is_file)?;
+            Some((metadata.modified().ok(), number.parse::<u32>().ok()?, entry.path()))
+        };
+        let mut found: Vec<_> =
+            fs::read_dir(&self.0).into_iter().flatten().flatten().filter_map(journal).collect();
+        found.sort();
+        found.into_iter().rev().map(|(_, number, path)| (number.into(), path)).collect()
+    }
+
+    /// A new journal that begins with `text`. After an error no file stays.
+    pub(super) fn create(&self, text: &str) -> io::Result<JournalFile> {
+        fs::create_dir_all(&self.0)?;
+        let older = self.journals();
+        let mut number = older.iter().map(|(number, _)| *number).max().unwrap_or(0);
+        let mut journal = loop {
+            number += 1;
+            let path = self.0.join(format!("session-{number}.{JOURNAL_ENDING}"));
+            match create_private(&path) {
+                Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+                file => break JournalFile { path, file: file?, length: 0, reserved: 0 },
+            }
+        };
+        // A file system without locks still keeps the journal.
+        let _ = journal.file.lock();
+        journal.append(text)?;
+        for (_, path) in older.iter().skip(KEPT_JOURNALS).filter(|(_, path)| open_unlocked(path).is_ok()) {
+            let _ = fs::remove_file(path);
+        }
+        Ok(journal)
+    }
+}
+
+/// Opens and locks a journal, unless another process writes it.
+fn open_unlocked(path: &Path) -> io::Result<File> {
+    let file = File::options().read(true).write(true).open(path)?;
+    match file.try_lock() {
+        Err(TryLockError::WouldBlock) => Err(io::Error::other("another laggard has resumed it")),
+        Ok(()) | Err(TryLockError::Error(_)) => Ok(file),
+    }
+}
+
+impl EndedSession {
+    /// Reads the journal, and locks it for further records. A damaged journal is copied first, because it loses its end.
+    pub fn open(&self) -> Result<(SavedRun, JournalFile), JournalReadError> {
+        let file = open_unlocked(&self.path)?;
+        let run = SavedRun::read(BufReader::new(&file))?;
+        if run.damaged_line.is_some() {
+            fs::copy(&self.path, self.path.with_extension("damaged"))?;
+        }
+        file.set_len(run.length)?;
+        let journal = JournalFile { path: self.path.clone(), file, length: run.length, reserved: run.length };
+        Ok((run, journal))
+    }
+}
+
+impl JournalFile {
+    /// After an error the next call must begin with the same text, because a part of it may be in the file.
+    pub(super) fn append(&mut self, text: &str) -> io::Result<()> {
+        self.write_at(self.length, text.as_bytes())?;
+        self.length += text.len() as u64;
+        self.reserved = self.reserved.max(self.length);
+        Ok(())
+    }
+
+    /// Fills the file with blanks until the next `bytes` fit into it. Then a full disk cannot refuse them.
+    pub(super) fn reserve(&mut self, bytes: u64) -> io::Result<()> {
+        let missing = (self.length + bytes).saturating_sub(self.reserved);
+        if missing > 0 {
+            let blanks = missing.next_multiple_of(RESERVE_STEP);
+            self.write_at(self.reserved, &b" ".repeat(usize::try_from(blanks).map_err(io::Error::other)?))?;
+            self.reserved += blanks;
+        }
+        Ok(())
+    }
+
+    fn write_at(&mut self, offset: u64, bytes: &[u8]) -> io::Result<()> {
+        self.file.seek(SeekFrom::Start(offset))?;
+        self.file.write_all(bytes)
+    }
+}
+
+impl Drop for JournalFile {
+    fn drop(&mut self) {
+        if self.length == 0 {
+            let _ = fs::remove_file(&self.path);
+        }
+    }
+}

@@ -1,0 +1,235 @@
+//! The records of a journal, and the run that they describe. A line is a checksum, a blank and a record in JSON.
+
+use std::{
+    io::{self, BufRead},
+    sync::Arc,
+};
+
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde_json::Value as Json;
+use thiserror::Error;
+
+use super::json_patch::{self, JsonChange};
+use crate::{
+    action::Command,
+    base::{RunPosition, Seed, SimDuration},
+    scenario::{Scenario, ScriptStep, StepAction, StepTiming, file::to_inline_yaml},
+    timeline::{CommandSource, LoggedCommand},
+};
+
+/// The same seed and commands give the same run only in the same version.
+pub const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum JournalRecord {
+    /// The first line.
+    Start(JournalHeader),
+    Command(JournalCommand),
+    /// After an undo or a new branch, only this number of the commands so far remain.
+    Keep(usize),
+    /// The run has come this far.
+    End(RunPosition),
+    /// Changes of [`SavedRun::state`].
+    State(Vec<JsonChange>),
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct JournalHeader {
+    version: String,
+    pub(super) title: String,
+    /// The whole text, because its file may change.
+    pub(super) preset: Arc<str>,
+    seed: u64,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(in crate::lab) struct JournalCommand {
+    pub(in crate::lab) at: RunPosition,
+    pub(in crate::lab) command: Command,
+    pub(in crate::lab) cause: CommandSource,
+}
+
+/// The parts of a session beside its commands.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum StatePart {
+    /// The steps that the script has performed.
+    Story,
+    /// Participants, their secrets and their votes.
+    Class,
+    /// The course and the votes by hand.
+    Screen,
+    /// The address and the access codes.
+    Server,
+}
+
+/// The contents of a journal.
+#[derive(Debug, Clone)]
+pub struct SavedRun {
+    /// With the seed of the run.
+    pub scenario: Arc<Scenario>,
+    pub(in crate::lab) commands: Vec<JournalCommand>,
+    pub(in crate::lab) end: RunPosition,
+    /// An object with a field for each [`StatePart`].
+    pub(super) state: Json,
+    /// The number of bytes in the valid lines.
+    pub(super) length: u64,
+    /// The first damaged line, counted from 1. The run ends before it. An incomplete last line is no damage.
+    pub(super) damaged_line: Option<usize>,
+}
+
+#[derive(Debug, Error)]
+pub enum JournalReadError {
+    #[error("{0}")]
+    Io(#[from] io::Error),
+    #[error("it is no journal of a session, or its first line is damaged")]
+    NoJournal,
+    #[error("laggard {0} has written it, and only that version repeats its run")]
+    OtherVersion(String),
+    #[error("its preset is not valid: {0}")]
+    InvalidPreset(String),
+}
+
+impl StatePart {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::Story => "story",
+            Self::Class => "class",
+            Self::Screen => "screen",
+            Self::Server => "server",
+        }
+    }
+}
+
+impl JournalRecord {
+    pub(super) fn start(scenario: &Scenario, seed: Seed) -> Self {
+        let (title, preset) = (scenario.title.clone(), Arc::clone(&scenario.text));
+        Self::Start(JournalHeader { version: VERSION.into(), title, preset, seed: seed.0 })
+    }
+
+    pub(super) fn command(LoggedCommand { at, command, cause, .. }: &LoggedCommand) -> Self {
+        Self::Command(JournalCommand { at: *at, command: command.clone(), cause: cause.clone() })
+    }
+
+    pub(super) fn append_to(&self, text: &mut String) {
+        // This cannot fail: all keys are text.
+        let json = serde_json::to_string(self).unwrap_or_default();
+        text.extend([&checksum(json.as_bytes()), " ", &json, "\n"]);
+    }
+
+    fn parse(line: &[u8]) -> Option<Self> {
+        let (sum, json) = str::from_utf8(line).ok()?.strip_suffix('\n')?.split_once(' ')?;
+        (sum == checksum(json.as_bytes())).then(|| serde_json::from_str(json).ok())?
+    }
+}
+
+/// FNV-1a with 32 bits, in hexadecimal.
+fn checksum(bytes: &[u8]) -> String {
+    let mix = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(0x0100_0193);
+    format!("{:08x}", bytes.iter().fold(0x811c_9dc5, mix))
+}
+
+/// The next line with its line break; empty at the end. A longer line than any record is cut short.
+fn read_line(reader: &mut impl BufRead) -> io::Result<Vec<u8>> {
+    const MAX_LINE: u64 = 16 << 20;
+    let mut line = Vec::new();
+    io::Read::take(reader, MAX_LINE).read_until(b'\n', &mut line)?;
+    Ok(line)
+}
+
+/// The first record, and the bytes of its line.
+pub(super) fn read_header(reader: &mut impl BufRead) -> Result<(JournalHeader, u64), JournalReadError> {
+    let line = read_line(reader)?;
+    match JournalRecord::parse(&line) {
+        Some(JournalRecord::Start(header)) if header.version == VERSION => Ok((header, line.len() as u64)),
+        Some(JournalRecord::Start(header)) => {
+            Err(JournalReadError::OtherVersion(header.version.escape_debug().collect()))
+        }
+        _ => Err(JournalReadError::NoJournal),
+    }
+}
+
+/// A journal with a run up to `end`, and without the secrets of a class.
+pub fn encode_journal(scenario: &Scenario, seed: Seed, log: &[LoggedCommand], end: RunPosition) -> String {
+    let mut text = String::new();
+    JournalRecord::start(scenario, seed).append_to(&mut text);
+    log.iter().for_each(|logged| JournalRecord::command(logged).append_to(&mut text));
+    JournalRecord::End(end).append_to(&mut text);
+    text
+}
+
+impl SavedRun {
+    /// Reads a journal up to its end, or up to its first damaged line.
+    pub fn read(mut reader: impl BufRead) -> Result<Self, JournalReadError> {
+        let (header, length) = read_header(&mut reader)?;
+        let scenario = Scenario::from_text("the journal", header.preset.as_bytes())
+            .map_err(|problems| JournalReadError::InvalidPreset(problems.to_string()))?;
+        let mut run = Self {
+            scenario: Arc::new(Scenario { seed: Seed(header.seed), ..scenario }),
+            commands: Vec::new(),
+            end: RunPosition::default(),
+            state: Json::Object(serde_json::Map::new()),
+            length,
+            damaged_line: None,
+        };
+        for number in 2.. {
+            let line = read_line(&mut reader)?;
+            if JournalRecord::parse(&line).and_then(|record| run.apply(record)).is_none() {
+                run.damaged_line = line.ends_with(b"\n").then_some(number);
+                break;
+            }
+            run.length += line.len() as u64;
+        }
+        Ok(run)
+    }
+
+    /// `None` if the record makes no sense here.
+    fn apply(&mut self, record: JournalRecord) -> Option<()> {
+        let after = |last: &JournalCommand| RunPosition { step: last.at.step.saturating_add(1), ..last.at };
+        match record {
+            JournalRecord::Start(_) => return None,
+            JournalRecord::Command(command) => {
+                self.end = after(&command);
+                self.commands.push(command);
+            }
+            JournalRecord::Keep(count) => {
+                self.commands.truncate(count);
+                self.end = self.commands.last().map(after).unwrap_or_default();
+            }
+            JournalRecord::End(end) => self.end = end,
+            JournalRecord::State(changes) => {
+                changes.into_iter().try_for_each(|change| json_patch::apply(&mut self.state, change))?;
+            }
+        }
+        Some(())
+    }
+
+    pub fn damage_warning(&self) -> Option<String> {
+        self.damaged_line
+            .map(|line| format!("line {line} of the journal is damaged: the session ends before it"))
+    }
+
+    /// `None` if the session had no such part.
+    pub fn state<T: DeserializeOwned>(&self, part: StatePart) -> Option<T> {
+        T::deserialize(self.state.get(part.name())?).ok()
+    }
+
+    /// The run as a saved session, whose script gives every command at its exact moment. Its text lacks the commands.
+    pub fn into_session(self) -> Result<Scenario, JournalReadError> {
+        let keys: Vec<&str> = self.scenario.keys.iter().map(|key| &**key).collect();
+        let changes = [
+            "script=[{at: 0s, step: 0, note: the commands are in a journal}]".to_owned(),
+            "expect=[]".to_owned(),
+            format!("keys={}", to_inline_yaml(&keys)),
+            format!("seed={}", self.scenario.seed.0),
+        ];
+        let world = self.scenario.with_changes(&changes).map_err(JournalReadError::InvalidPreset)?;
+        let commands = self.commands.into_iter().map(|given| (given.at, StepAction::Do(given.command)));
+        let step = |(index, (at, action))| {
+            let timing = StepTiming::AtPosition(at);
+            ScriptStep { timing, action, claim: None, note: None, line: index + 1, text: String::new() }
+        };
+        let last = (self.end, StepAction::Pause(SimDuration::ZERO));
+        Ok(Scenario { script: commands.chain([last]).enumerate().map(step).collect(), ..world })
+    }
+}

@@ -1,0 +1,254 @@
+//! Follows a laboratory and its class, and appends every change to the journal of the run.
+
+use std::{
+    collections::BTreeMap,
+    io::{self, ErrorKind},
+    sync::Arc,
+};
+
+use serde::Serialize;
+use serde_json::Value as Json;
+
+use super::{
+    file::{JournalFile, JournalFolder},
+    json_patch,
+    record::{JournalRecord, SavedRun, StatePart},
+};
+use crate::{
+    action::Command,
+    base::{OperationId, RunPosition, SimDuration},
+    classroom::participants::{ClassState, Classroom},
+    lab::{Laboratory, Timeline, laboratory::StoryProgress},
+    system::describe_io_error,
+};
+
+/// More bytes than the records of one request need.
+const REQUEST_BYTES: usize = 16 << 10;
+/// While the clock runs and no client gets an answer, the journal notes the time this often.
+const END_INTERVAL: SimDuration = SimDuration::secs(1);
+
+#[derive(Debug, Default)]
+pub struct JournalWriter {
+    /// `None`: nothing is kept.
+    folder: Option<JournalFolder>,
+    class: Arc<Classroom>,
+    /// The state of the screen and of the server.
+    parts: BTreeMap<StatePart, Json>,
+    /// The number of the laboratory's run.
+    run: u64,
+    /// `None` until the run has something worth keeping.
+    journal: Option<RunJournal>,
+    /// The journal that the laboratory is replaying.
+    resuming: Option<(Arc<SavedRun>, JournalFile)>,
+    /// Why the journal lacks the last records.
+    failure: Option<Arc<str>>,
+}
+
+/// What the journal of the present run says, with the records that wait for the disk.
+#[derive(Debug, Default)]
+struct RunJournal {
+    file: Option<JournalFile>,
+    unwritten: String,
+    /// Forgotten commands count, too.
+    commands: usize,
+    end: RunPosition,
+    /// The file has every command before this step.
+    written_steps: u64,
+    /// Operations of the log that have no answer at `end`.
+    unanswered: Vec<OperationId>,
+    state: Json,
+    story: StoryProgress,
+    /// The class, and the number of clients: a participant gets a client without a change of the class.
+    class: Option<(Arc<ClassState>, usize)>,
+}
+
+impl JournalWriter {
+    pub fn new(folder: Option<JournalFolder>, class: Arc<Classroom>) -> Self {
+        Self { folder, class, ..Self::default() }
+    }
+
+    pub(in crate::lab) fn class(&self) -> &Classroom {
+        &self.class
+    }
+
+    /// A warning for the user while a kill would lose something.
+    pub(in crate::lab) fn failure(&self) -> Option<Arc<str>> {
+        self.failure.clone()
+    }
+
+    pub(in crate::lab) fn set_state(&mut self, part: StatePart, state: Json) {
+        if let Some(journal) = &mut self.journal {
+            journal.set_state(part, &state);
+        }
+        self.parts.insert(part, state);
+    }
+
+    /// Continues this file as soon as the laboratory has replayed it.
+    pub(in crate::lab) fn resume(&mut self, run: Arc<SavedRun>, file: JournalFile) {
+        self.resuming = Some((run, file));
+    }
+
+    /// Makes room on the disk for one more request. An error has the reason why there is none.
+    pub(in crate::lab) fn reserve(&mut self, laboratory: &mut Laboratory) -> Result<(), String> {
+        self.follow_run(laboratory);
+        self.begin(laboratory);
+        self.record(laboratory);
+        let reserve = |file: &mut JournalFile, unwritten: &mut String| {
+            file.reserve((unwritten.len() + REQUEST_BYTES) as u64)
+        };
+        self.write(reserve, "the server refuses writes")
+    }
+
+    /// Appends everything that has changed.
+    pub(in crate::lab) fn append(&mut self, laboratory: &mut Laboratory) {
+        self.follow_run(laboratory);
+        let has_begun = !laboratory.timeline().log().is_empty() || laboratory.story_progress().has_begun();
+        if has_begun || self.class.state().present().next().is_some() {
+            self.begin(laboratory);
+        }
+        self.record(laboratory);
+        let append = |file: &mut JournalFile, unwritten: &mut String| {
+            file.append(unwritten).map(|()| unwritten.clear())
+        };
+        let is_complete = self.journal.as_ref().is_none_or(|journal| journal.unwritten.is_empty());
+        let is_complete = is_complete || self.write(append, "a kill would lose the last commands").is_ok();
+        if let Some(journal) = self.journal.as_mut().filter(|_| is_complete) {
+            journal.written_steps = laboratory.timeline().end().step;
+        }
+    }
+
+    /// False if the disk has refused the command at this position.
+    pub(in crate::lab) fn has_kept(&self, command: RunPosition) -> bool {
+        self.journal.as_ref().is_none_or(|journal| command.step < journal.written_steps)
+    }
+
+    /// Ends the journal if the laboratory has begun another run.
+    fn follow_run(&mut self, laboratory: &Laboratory) {
+        let resumed = self.resuming.take_if(|_| !laboratory.is_replaying());
+        if self.run == laboratory.run_number() {
+            return;
+        }
+        (self.run, self.journal) = (laboratory.run_number(), None);
+        let scenario = laboratory.timeline().simulation().scenario();
+        let Some((run, file)) = resumed.filter(|(run, _)| Arc::ptr_eq(&run.scenario, scenario)) else {
+            return;
+        };
+        self.class.restore(run.state(StatePart::Class).unwrap_or_default());
+        // The screen sends its state again when it has taken over the saved one.
+        self.parts.remove(&StatePart::Screen);
+        let (commands, end, state) = (run.commands.len(), run.end, run.state.clone());
+        let mut journal = RunJournal { file: Some(file), commands, end, state, ..RunJournal::default() };
+        self.parts.iter().for_each(|(part, state)| journal.set_state(*part, state));
+        self.journal = Some(journal);
+    }
+
+    fn begin(&mut self, laboratory: &Laboratory) {
+        let timeline = laboratory.timeline();
+        if self.journal.is_none() && self.folder.is_some() {
+            let mut journal =
+                RunJournal { state: Json::Object(serde_json::Map::new()), ..RunJournal::default() };
+            journal.push(&JournalRecord::start(timeline.simulation().scenario(), timeline.seed()));
+            self.parts.iter().for_each(|(part, state)| journal.set_state(*part, state));
+            self.journal = Some(journal);
+        }
+    }
+
+    fn record(&mut self, laboratory: &mut Laboratory) {
+        let first_change = laboratory.take_first_change();
+        let Some(journal) = &mut self.journal else { return };
+        let timeline = laboratory.timeline();
+        let has_changed_past = journal.record_commands(timeline, first_change);
+        let (end, was_answered) = (timeline.end(), journal.take_answers(timeline));
+        let is_due = !laboratory.is_running() || end.at >= journal.end.at + END_INTERVAL;
+        if has_changed_past || end != journal.end && (was_answered || is_due) {
+            journal.end = end;
+            journal.push(&JournalRecord::End(end));
+        }
+        let story = laboratory.story_progress();
+        if story != journal.story {
+            journal.set_state(StatePart::Story, &story);
+            journal.story = story;
+        }
+        let (class, clients) = (self.class.state(), timeline.simulation().clients().len());
+        if journal.class.as_ref().is_none_or(|(old, count)| !Arc::ptr_eq(old, &class) || *count != clients) {
+            journal.set_state(StatePart::Class, &class);
+            journal.class = Some((class, clients));
+        }
+    }
+
+    /// Creates the file if there is none, then calls `action` with it and the records that it lacks. After an error the
+    /// warning names the `consequence`.
+    fn write(
+        &mut self,
+        action: impl FnOnce(&mut JournalFile, &mut String) -> io::Result<()>,
+        consequence: &str,
+    ) -> Result<(), String> {
+        let (Some(folder), Some(journal)) = (&self.folder, &mut self.journal) else { return Ok(()) };
+        let file = match &mut journal.file {
+            Some(file) => Ok(file),
+            None => folder.create(&journal.unwritten).map(|file| {
+                journal.unwritten.clear();
+                journal.file.insert(file)
+            }),
+        };
+        let Err(error) = file.and_then(|file| action(file, &mut journal.unwritten)) else {
+            self.failure = None;
+            return Ok(());
+        };
+        let why = describe_io_error(&error);
+        let is_full = matches!(
+            error.kind(),
+            ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge
+        );
+        // A read-only home or container never has room, and the laboratory must work there.
+        let gives_up = journal.file.is_none() && !is_full;
+        let consequence = if gives_up { "a kill would lose this session" } else { consequence };
+        self.failure = Some(format!("{consequence}: {why} ({})", folder.0.display()).into());
+        if gives_up {
+            (self.folder, self.journal) = (None, None);
+            return Ok(());
+        }
+        Err(why)
+    }
+}
+
+impl RunJournal {
+    fn push(&mut self, record: &JournalRecord) {
+        record.append_to(&mut self.unwritten);
+    }
+
+    /// Returns true if earlier commands or the end of the line were taken back.
+    fn record_commands(&mut self, timeline: &Timeline, first_change: Option<usize>) -> bool {
+        if let Some(kept) = first_change.filter(|kept| *kept < self.commands) {
+            self.commands = kept;
+            self.push(&JournalRecord::Keep(kept));
+        }
+        let known = self.commands.saturating_sub(timeline.pruned_commands());
+        for logged in timeline.log().iter().skip(known) {
+            self.push(&JournalRecord::command(logged));
+            self.commands += 1;
+            self.end = RunPosition { step: logged.at.step + 1, ..logged.at };
+            self.unanswered.extend(matches!(logged.command, Command::Submit(_)).then_some(logged.op));
+        }
+        first_change.is_some()
+    }
+
+    /// True if a client has got an answer since the last call. A resumed run must not begin before that answer.
+    fn take_answers(&mut self, timeline: &Timeline) -> bool {
+        let before = self.unanswered.len();
+        self.unanswered.retain(|op| timeline.history().operation(*op).is_some_and(|it| it.answer.is_none()));
+        self.unanswered.len() < before
+    }
+
+    fn set_state(&mut self, part: StatePart, state: &impl Serialize) {
+        let new = serde_json::to_value(state).unwrap_or_default();
+        let mut changes = Vec::new();
+        json_patch::diff(self.state.get(part.name()), &new, &mut vec![part.name().to_owned()], &mut changes);
+        if !changes.is_empty() {
+            self.push(&JournalRecord::State(changes));
+            if let Json::Object(parts) = &mut self.state {
+                parts.insert(part.name().to_owned(), new);
+            }
+        }
+    }
+}

@@ -1,0 +1,186 @@
+//! A kill at any moment loses no acknowledged write, a full disk confirms none that it cannot keep, and a terminal that takes
+//! no output stops no client.
+
+use std::{collections::BTreeSet, net::TcpListener, path::Path, sync::mpsc, thread};
+
+use portable_pty::CommandBuilder;
+use proptest::{
+    prelude::Rng as _,
+    test_runner::{RngAlgorithm, TestRng},
+};
+use rustix::process::Signal;
+
+use crate::{LAGGARD, Pty, folder, in_terminal, served::request, start, support::runs::runs};
+
+/// Writes wait for a second replica, so that a kill can come between a command and its answer.
+const PRESET: &str = "\
+title: Kills
+cluster: {replicas: [a, b, c], replication: {leaderless: {n: 3, write: quorum, read: quorum}}}
+network: {latency: 1ms}
+data: {x: none}
+script:
+  - say: Welcome.
+  - predict: What does a read return?
+    choices: {a: none, b: other}
+  - read: {key: x}
+    answer: a
+  - say: Goodbye.
+";
+
+/// A screen with a server in a folder of its own, after the commands of a shell in `limits`.
+fn command(folder: &Path, address: &str, limits: &str) -> CommandBuilder {
+    std::fs::write(folder.join("kills.yaml"), PRESET).expect("a file");
+    let mut command = in_terminal("sh");
+    command.args(["-c", &format!("{limits} exec '{LAGGARD}' --serve={address} kills.yaml")]);
+    command.cwd(folder);
+    command.env("XDG_STATE_HOME", folder.join("state"));
+    command
+}
+
+/// The port stays the same after a kill. An address of its own on the loopback keeps other tests from taking it meanwhile.
+fn free_address(host: u8) -> String {
+    let listener =
+        TcpListener::bind(format!("127.0.34.{host}:0")).or_else(|_| TcpListener::bind("127.0.0.1:0"));
+    listener.and_then(|listener| listener.local_addr()).expect("a port").to_string()
+}
+
+fn resume(folder: &Path, address: &str) -> Pty {
+    let mut pty = start(command(folder, address, ""), 120, 36);
+    pty.send("U");
+    pty.wait_text("the session is back");
+    pty
+}
+
+fn kill(pty: &Pty) {
+    pty.signal(Signal::KILL);
+    pty.wait_exit();
+}
+
+/// The values of all writes that the run has acknowledged.
+fn written(address: &str) -> BTreeSet<String> {
+    let (_, history) = request(address, "GET /history?format=csv", "", "").expect("a history");
+    let acknowledged = history.lines().filter(|line| line.contains(",ok,written,"));
+    acknowledged.filter_map(|line| line.split(',').nth(4).map(str::to_owned)).collect()
+}
+
+#[test]
+fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
+    let (folder, address) = (folder("kills"), free_address(1));
+    let mut rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[34; 32]);
+    let mut acknowledged = BTreeSet::new();
+    let mut pty = start(command(&folder, &address, ""), 120, 36);
+    for round in 0..runs(8, 200) {
+        let (sender, answers) = mpsc::channel();
+        for client in 0..4 {
+            let (sender, address) = (sender.clone(), address.clone());
+            thread::spawn(move || {
+                for value in (0..).map(|number| format!("r{round}c{client}n{number}")) {
+                    match request(&address, &format!("PUT /kv/k{client}?client=c{client}"), "", &value) {
+                        Some((200, _)) => drop(sender.send(value)),
+                        Some(_) => {}
+                        None => return,
+                    }
+                }
+            });
+        }
+        drop(sender);
+        // The hand presses keys that the screen answers, and keys that the kill interrupts.
+        pty.send(format!("W\x15hand{round}\r"));
+        if round % 4 == 0 {
+            let is_stored = |line: &str| line.contains("CONVERGED") && line.contains(&format!("hand{round}"));
+            pty.wait("the write by hand", |terminal| terminal.text().lines().any(is_stored));
+            // The next request comes after the acknowledgement, which takes a millisecond more.
+            request(&address, "GET /kv/x", "", "").expect("an answer");
+            acknowledged.insert(format!("hand{round}"));
+        }
+        acknowledged.extend(answers.iter().take(1 + rng.next_u32() as usize % 20));
+        kill(&pty);
+        acknowledged.extend(answers);
+        pty = resume(&folder, &address);
+        if round % 10 == 0 || round + 1 == runs(8, 200) {
+            let missing: Vec<_> = acknowledged.difference(&written(&address)).cloned().collect();
+            assert!(
+                missing.is_empty(),
+                "after kill {round}, {missing:?} of {} are missing",
+                acknowledged.len()
+            );
+        }
+        pty.send(" ");
+        pty.wait_text("RUN");
+    }
+}
+
+#[test]
+fn a_full_disk_refuses_writes_and_keeps_all_that_were_confirmed() {
+    let (folder, address) = (folder("kills-full-disk"), free_address(2));
+    let pty = start(command(&folder, &address, "ulimit -f 128;"), 120, 36);
+    let put = |number: usize| request(&address, "PUT /kv/k", "", &format!("v{number}")).expect("an answer").0;
+    let confirmed = (0..10_000).take_while(|number| put(*number) == 200).count();
+    assert!((20..1_000).contains(&confirmed), "{confirmed}");
+    assert_eq!(put(confirmed), 507);
+    pty.wait_text("the server refuses writes");
+    let (status, read) = request(&address, "GET /kv/k", "", "").expect("an answer");
+    assert!(
+        status == 200 && read.ends_with(&format!("v{}\n", confirmed - 1)),
+        "a refused write is not done: {read}"
+    );
+    kill(&pty);
+    let _pty = resume(&folder, &address);
+    assert_eq!(written(&address), (0..confirmed).map(|number| format!("v{number}")).collect());
+}
+
+#[test]
+fn names_votes_and_the_story_come_back() {
+    let (folder, address) = (folder("kills-class"), free_address(3));
+    let mut pty = start(command(&folder, &address, ""), 120, 36);
+    let join = |name: &str| {
+        let (_, answer) =
+            request(&address, "POST /join", "", &format!(r#"{{"name": "{name}"}}"#)).expect("an answer");
+        let cookie =
+            answer.split_once("set-cookie: ").expect("a cookie").1.split(';').next().unwrap_or_default();
+        format!("Cookie: {cookie}\r\n")
+    };
+    let vote = |cookie: &str, choice: usize| {
+        request(&address, "POST /vote", cookie, &format!(r#"{{"choice": {choice}}}"#)).expect("an answer").0
+    };
+    let (ada, ben) = (join("Ada"), join("Ben"));
+    assert_eq!(request(&address, "POST /class", &ada, "{}").expect("an answer").0, 200);
+    pty.send("n");
+    pty.wait_text("Welcome.");
+    pty.send("n");
+    pty.wait_text("What does a read return?");
+    pty.send("b7");
+    pty.wait("seven hands", |terminal| {
+        terminal.text().lines().any(|line| line.contains("other") && line.contains(" 7"))
+    });
+    assert_eq!(vote(&ada, 0), 200);
+    kill(&pty);
+
+    let mut pty = start(command(&folder, &address, ""), 120, 36);
+    pty.send("U");
+    pty.wait_text("1 of 2 phones have voted");
+    assert_eq!(vote(&ben, 0), 200);
+    pty.send("\r");
+    pty.wait_text("Goodbye.");
+    pty.wait_text("2 of 9");
+    pty.send(" ");
+    assert_eq!(request(&address, "POST /class", &ada, "{}").expect("an answer").0, 200);
+    let (_, history) = request(&address, "GET /history?format=json", "", "").expect("a history");
+    assert!(history.contains("@Ada") && !history.contains("leave"), "Ada has kept her client: {history}");
+}
+
+#[test]
+fn a_terminal_that_takes_no_output_stops_no_client() {
+    let (folder, address) = (folder("kills-stalled"), free_address(4));
+    let pty = start(command(&folder, &address, ""), 200, 55);
+    // While the test looks at the terminal, nothing reads the program's output. New sizes make whole pictures, which fill it.
+    let stalled = pty.look();
+    for number in 0..400 {
+        pty.set_size(200 - number % 2, 55);
+        assert_eq!(
+            request(&address, "PUT /kv/k", "", &format!("v{number}")).map(|(status, _)| status),
+            Some(200)
+        );
+    }
+    drop(stalled);
+}
