@@ -7,6 +7,7 @@ mod node_set;
 mod op_table;
 mod probability;
 mod random;
+mod shared_list;
 mod time;
 
 pub use ids::{ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, WriteId, ZoneId};
@@ -16,4 +17,5 @@ pub use op_table::OperationTable;
 pub use probability::Probability;
 pub(crate) use random::mix;
 pub use random::{RandomPurpose, RandomStream, Seed};
+pub(crate) use shared_list::SharedList;
 pub use time::{LocalTime, RunPosition, SimDuration, SimTime, describe_skew};

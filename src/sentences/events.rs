@@ -241,7 +241,7 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
     let (client, names) = (ctx.client(), ctx.names);
     let place = ctx.operation.map_or("a replica", |operation| names.node(operation.node));
     // With one key only, every reader knows which.
-    let key = ctx.operation.filter(|_| names.keys().len() > 1).map(|operation| names.key(operation.key));
+    let key = ctx.operation.filter(|_| names.key_count() > 1).map(|operation| names.key(operation.key));
     match outcome {
         OperationOutcome::Written(write) => format!("{place} acknowledged {} to {client}", ctx.write(*write)),
         OperationOutcome::Found(held) => {

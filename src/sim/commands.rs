@@ -160,7 +160,10 @@ impl Simulation {
                 let seed_key = self.clients[request.client.index()].next_seed_key(request.client);
                 self.submit(request, seed_key);
             }
-            Command::AddKey(name) => Arc::make_mut(&mut self.keys).push(Arc::clone(name)),
+            Command::AddKey(name) => {
+                Arc::make_mut(&mut self.keys).push(Arc::clone(name));
+                self.names.keys.push(Arc::clone(name));
+            }
             Command::Partition { name, shape } => {
                 if let Some(id) = self.partitions.start(name.clone(), shape.clone(), self.now) {
                     self.record(EventKind::PartitionStarted { id });
@@ -175,6 +178,7 @@ impl Simulation {
             Command::Set(setting) => self.apply_setting(setting),
             Command::Join(newcomer) => {
                 Arc::make_mut(&mut self.client_specs).push(newcomer.clone());
+                self.names.clients.push(Arc::clone(&newcomer.name));
                 self.clients.push(ClientState::new(newcomer));
             }
             Command::Leave(client) => self.leave(*client),

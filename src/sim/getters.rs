@@ -10,7 +10,7 @@ use crate::{
     protocol::chain::ChainMaster,
 };
 
-use super::{Simulation, message::NetworkMessage, simulation::SimulatedNode};
+use super::{DisplayNames, Simulation, message::NetworkMessage, simulation::SimulatedNode};
 
 impl Simulation {
     /// The state of `key` at `node`; empty if `node` is no replica of the key.
@@ -39,6 +39,10 @@ impl Simulation {
 
     pub fn keys(&self) -> &[Arc<str>] {
         &self.keys
+    }
+
+    pub fn names(&self) -> DisplayNames {
+        self.names.clone()
     }
 
     pub fn key_ids(&self) -> impl Iterator<Item = KeyId> + use<> {

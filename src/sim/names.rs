@@ -1,11 +1,10 @@
-//! The names of replicas, clients, keys and writes. A clone is cheap, so sentences can be built later.
+//! The names of replicas, clients, keys and writes. A clone is cheap, so sentences can be built later. Each anomaly keeps
+//! one, so a new name must not copy the others.
 
 use std::{fmt, sync::Arc};
 
-use super::Simulation;
 use crate::{
-    action::ClientSpec,
-    base::{ClientId, KeyId, NodeId},
+    base::{ClientId, KeyId, NodeId, SharedList},
     data::Version,
     scenario::Scenario,
 };
@@ -13,8 +12,8 @@ use crate::{
 #[derive(Clone)]
 pub struct DisplayNames {
     scenario: Arc<Scenario>,
-    clients: Arc<Vec<ClientSpec>>,
-    keys: Arc<Vec<Arc<str>>>,
+    pub(super) clients: SharedList<Arc<str>>,
+    pub(super) keys: SharedList<Arc<str>>,
 }
 
 impl fmt::Debug for DisplayNames {
@@ -24,27 +23,25 @@ impl fmt::Debug for DisplayNames {
     }
 }
 
-impl Simulation {
-    pub fn names(&self) -> DisplayNames {
-        DisplayNames {
-            scenario: Arc::clone(&self.scenario),
-            clients: Arc::clone(&self.client_specs),
-            keys: Arc::clone(&self.keys),
+impl DisplayNames {
+    pub(super) fn new(scenario: &Arc<Scenario>) -> Self {
+        Self {
+            scenario: Arc::clone(scenario),
+            clients: scenario.clients.iter().map(|client| Arc::clone(&client.name)).collect(),
+            keys: scenario.keys.iter().cloned().collect(),
         }
     }
-}
 
-impl DisplayNames {
     pub fn scenario(&self) -> &Arc<Scenario> {
         &self.scenario
     }
 
-    pub fn keys(&self) -> &[Arc<str>] {
-        &self.keys
+    pub fn key_count(&self) -> usize {
+        self.keys.len()
     }
 
     pub fn client(&self, client: ClientId) -> &str {
-        self.clients.get(client.index()).map_or("?", |client| &client.name)
+        self.clients.get(client.index()).map_or("?", |name| name)
     }
 
     pub fn node(&self, node: NodeId) -> &str {

@@ -19,7 +19,7 @@ use crate::{
 #[cfg(test)]
 use super::injected_bug::InjectedBug;
 use super::{
-    EventKind, EventQueue, Fact,
+    DisplayNames, EventKind, EventQueue, Fact,
     client::{ClientState, OpenOperation},
     message::{HeldMessage, NetworkMessage, PeerLiveness, ReplicaKnowledge, StalledConnection},
     message_index::LazyMessageIndex,
@@ -53,6 +53,7 @@ pub struct Simulation {
     pub(super) client_specs: Arc<Vec<ClientSpec>>,
     pub(super) open: OperationTable<OpenOperation>,
     pub(super) keys: Arc<Vec<Arc<str>>>,
+    pub(super) names: DisplayNames,
     pub(super) next_op: OperationId,
     pub(super) next_write: WriteId,
     pub(super) next_message: MessageId,
@@ -146,6 +147,7 @@ impl Simulation {
             clients: scenario.clients.iter().map(ClientState::new).collect(),
             client_specs: Arc::new(scenario.clients.clone()),
             keys: Arc::new(scenario.keys.clone()),
+            names: DisplayNames::new(&scenario),
             scenario,
             seed,
             now: SimTime::ZERO,
