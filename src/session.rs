@@ -12,7 +12,8 @@ use crate::{
 /// One client's memory, by key.
 #[derive(Debug, Clone, Default)]
 pub struct Session {
-    memory: Vec<KeyHistory>,
+    /// Only the keys that the client has used, in the order of their ids.
+    memory: Vec<(KeyId, KeyHistory)>,
     /// The largest stamp of an answer. The client hands it on to the next replica, as a clock.
     observed_clock: Option<Timestamp>,
 }
@@ -57,11 +58,25 @@ fn remember(known: &mut Arc<Vec<Arc<Version>>>, version: &Arc<Version>, conflict
 }
 
 impl Session {
-    fn memory(&mut self, key: KeyId) -> &mut KeyHistory {
-        if self.memory.len() <= key.index() {
-            self.memory.resize_with(key.index() + 1, KeyHistory::default);
-        }
-        &mut self.memory[key.index()]
+    fn index_of(&self, key: KeyId) -> Result<usize, usize> {
+        self.memory.binary_search_by_key(&key, |(key, _)| *key)
+    }
+
+    fn history(&self, key: KeyId) -> Option<&KeyHistory> {
+        self.index_of(key).ok().map(|index| &self.memory[index].1)
+    }
+
+    fn history_mut(&mut self, key: KeyId) -> &mut KeyHistory {
+        let index = self.index_of(key).unwrap_or_else(|index| {
+            self.memory.insert(index, (key, KeyHistory::default()));
+            index
+        });
+        &mut self.memory[index].1
+    }
+
+    /// The size of a clone, in units of about fifty bytes.
+    pub fn weight(&self) -> usize {
+        2 * self.memory.len()
     }
 
     /// The clock that it sends along with a request, where it has heard any.
@@ -76,17 +91,17 @@ impl Session {
 
     /// The history of its reads, which it sends with each write.
     pub fn context(&self, key: KeyId) -> &VersionVector {
-        self.memory.get(key.index()).map_or(&EMPTY_VECTOR, |memory| &memory.context)
+        self.history(key).map_or(&EMPTY_VECTOR, |memory| &memory.context)
     }
 
     pub fn record_write(&mut self, version: &Arc<Version>, conflicts: ConflictResolution) {
-        let memory = self.memory(version.key);
+        let memory = self.history_mut(version.key);
         memory.last_version = Some(Some(version.id));
         remember(&mut memory.token.written, version, conflicts);
     }
 
     pub fn record_read(&mut self, key: KeyId, held: &KeyState, conflicts: ConflictResolution) {
-        let memory = self.memory(key);
+        let memory = self.history_mut(key);
         for version in held.versions() {
             remember(&mut memory.token.seen, version, conflicts);
         }
@@ -97,12 +112,12 @@ impl Session {
     /// The version of `key` that it read or wrote last; within, `None` where it found nothing. `None` where it
     /// has done neither.
     pub fn last_version(&self, key: KeyId) -> Option<Option<WriteId>> {
-        self.memory.get(key.index())?.last_version
+        self.history(key)?.last_version
     }
 
     /// Everything of `key` that it has read or written, as a minimum for what it is to be shown.
     pub fn minimum(&self, key: KeyId) -> VersionVector {
-        let Some(memory) = self.memory.get(key.index()) else { return VersionVector::EMPTY };
+        let Some(memory) = self.history(key) else { return VersionVector::EMPTY };
         let mut minimum = memory.context.clone();
         for version in memory.token.written.iter() {
             minimum.join(&version.history());
@@ -119,47 +134,43 @@ impl Session {
             return None;
         }
         let mut after: Vec<Arc<Version>> = Vec::new();
-        for KeyHistory { token, .. } in &self.memory {
+        for (_, KeyHistory { token, .. }) in &self.memory {
             let written = token.written.iter().filter(|_| monotonic_writes);
-            for version in written.chain(token.seen.iter().filter(|_| writes_follow_reads)) {
-                if !after.iter().any(|known| known.id == version.id) {
-                    after.push(Arc::clone(version));
-                }
-            }
+            after.extend(written.chain(token.seen.iter().filter(|_| writes_follow_reads)).cloned());
         }
         after.sort_by_key(|version| version.id);
+        after.dedup_by_key(|version| version.id);
         (!after.is_empty()).then(|| after.into())
     }
 
     /// Whether `version` is one of its own acknowledged writes that it remembers.
     pub fn has_written(&self, version: &Version) -> bool {
-        let memory = self.memory.get(version.key.index());
+        let memory = self.history(version.key);
         memory.is_some_and(|memory| memory.token.written.iter().any(|own| own.id == version.id))
     }
 
     /// Forgets the versions that reads must reflect, but not the contexts, which belong to the client.
     pub fn clear_tokens(&mut self) {
-        for memory in &mut self.memory {
+        for (_, memory) in &mut self.memory {
             memory.token = SessionToken::default();
         }
     }
 
     /// What it must see of each key, by key: its own writes, then what it has read.
     pub fn required_versions(&self) -> impl Iterator<Item = (KeyId, impl Iterator<Item = &Arc<Version>>)> {
-        let all = self.memory.iter().enumerate();
+        let all = self.memory.iter();
         all.filter(|(_, memory)| !memory.token.written.is_empty() || !memory.token.seen.is_empty()).map(
-            |(index, memory)| {
-                let key = KeyId::at(index);
+            |(key, memory)| {
                 let seen = memory.token.seen.iter();
                 let new = seen.filter(|v| !memory.token.written.iter().any(|w| w.id == v.id));
-                (key, memory.token.written.iter().chain(new))
+                (*key, memory.token.written.iter().chain(new))
             },
         )
     }
 
     /// The token for a read of `key` that starts now; `None` if the read may return anything.
     pub fn read_token(&self, key: KeyId) -> Option<SessionToken> {
-        let token = &self.memory.get(key.index())?.token;
+        let token = &self.history(key)?.token;
         (!token.written.is_empty() || !token.seen.is_empty()).then(|| token.clone())
     }
 }

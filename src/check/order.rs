@@ -152,6 +152,11 @@ impl Past {
 }
 
 impl Order {
+    /// The size of a clone, in units of about fifty bytes.
+    pub(super) fn weight(&self) -> usize {
+        self.pasts.iter().flatten().map(|past| 1 + past.deeds.len()).sum()
+    }
+
     pub(super) fn learn_clients(&mut self, count: usize) {
         self.pasts.resize_with(count, Default::default);
     }

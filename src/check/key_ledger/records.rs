@@ -106,7 +106,9 @@ pub struct Atomicity {
 
 impl KeyLedger {
     /// What a clone costs, in things of about fifty bytes.
-    pub(in crate::check) const WEIGHT: usize = 4 * MAX_CLOSED;
+    pub(in crate::check) fn weight(&self) -> usize {
+        4 * (MAX_CLOSED + self.open.len())
+    }
 
     pub(in crate::check) fn new(key: KeyId, nodes: usize, owners: Vec<NodeId>, held: &KeyState) -> Self {
         let content = held.digest();

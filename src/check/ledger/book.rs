@@ -195,7 +195,10 @@ impl Ledger {
 
     /// How much a clone copies, in things of about fifty bytes.
     pub fn weight(&self) -> u64 {
-        (self.keys.len() * KeyLedger::WEIGHT) as u64
+        let keys: usize = self.keys.iter().map(KeyLedger::weight).sum();
+        let sessions: usize = self.sessions.iter().map(Session::weight).sum();
+        let steps: usize = self.steps.iter().map(VecDeque::len).sum();
+        (keys + sessions + steps + self.promises.weight() + self.order.weight()) as u64
     }
 
     /// Follows the facts of one step. `simulation` stands right after it.

@@ -46,6 +46,11 @@ pub(super) struct Observed {
 pub(super) struct Promises(Vec<[Observed; 4]>);
 
 impl Promises {
+    /// The size of a clone, in units of about fifty bytes.
+    pub(super) fn weight(&self) -> usize {
+        self.0.iter().flatten().map(|observed| 1 + 3 * observed.first.len()).sum()
+    }
+
     pub(super) fn of(&mut self, client: ClientId, guarantee: SessionGuarantee) -> &mut Observed {
         let client = usize::from(client.0);
         if self.0.len() <= client {
