@@ -319,10 +319,10 @@ impl Actor {
         self.last_call.map(|at| at + self.publish_interval).filter(|end| *end > wall())
     }
 
-    /// Returns true if the next snapshot must come at once. That includes a new name, because the next request looks
+    /// Returns true if the next snapshot must come at once. That includes a new client, because the next request looks
     /// for it there.
     fn receive(&mut self, message: ActorMessage) -> bool {
-        let names = self.name_counts();
+        let clients = self.client_count();
         let shows = match message {
             ActorMessage::Call(call, responder) => {
                 self.last_call = Some(wall());
@@ -332,7 +332,7 @@ impl Actor {
                     Ok(pending) => self.pending_calls.push((pending, responder)),
                     Err(why) => self.answers.push((responder, None, Err(why))),
                 }
-                self.name_counts() != names
+                self.client_count() != clients
             }
             ActorMessage::Commands(commands, cause, responder) => {
                 let result =
@@ -366,10 +366,8 @@ impl Actor {
         self.journal.reserve(&mut self.laboratory).map_err(CallError::DiskFull)
     }
 
-    /// The number of keys and of clients.
-    fn name_counts(&self) -> (usize, usize) {
-        let simulation = self.laboratory.timeline().simulation();
-        (simulation.keys().len(), simulation.clients().len())
+    fn client_count(&self) -> usize {
+        self.laboratory.timeline().simulation().clients().len()
     }
 
     /// Lets time pass for calls that do not wait for the clock, for at most a slice.

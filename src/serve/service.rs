@@ -109,7 +109,7 @@ impl ClusterService {
         self.handle.fresh_snapshot().await
     }
 
-    /// The snapshot on the screen. It may lack the last operations, but has all names.
+    /// The snapshot on the screen. It may lack the last operations and keys, but has all clients.
     pub(crate) fn snapshot(&self) -> Arc<Snapshot> {
         Arc::clone(&self.handle.snapshots.borrow())
     }

@@ -154,6 +154,17 @@ impl Simulation {
         Ok(())
     }
 
+    /// The first error among the commands of one call, without applying any. A call may let a client leave, let a client
+    /// join and add a key, in this order; then it submits one operation of that client on that key.
+    pub fn check_call(&self, commands: &[Command]) -> Result<(), CommandError> {
+        let leaving = if let Some(Command::Leave(client)) = commands.first() { Some(*client) } else { None };
+        commands.iter().try_for_each(|command| match command {
+            Command::Join(newcomer) => self.check_newcomer(newcomer, leaving),
+            Command::Submit(request) => self.check_operation(request),
+            other => self.check(other),
+        })
+    }
+
     fn execute(&mut self, command: &Command) {
         match command {
             Command::Submit(request) => {
@@ -216,7 +227,7 @@ impl Simulation {
             Command::Skew { node, .. } => self.check_node(*node),
             Command::SetLink { scope, .. } => self.check_scope(*scope),
             Command::Set(setting) => self.check_setting(setting),
-            Command::Join(newcomer) => self.check_newcomer(newcomer),
+            Command::Join(newcomer) => self.check_newcomer(newcomer, None),
             Command::Leave(client) => {
                 self.expect_present(*client)?;
                 ensure(self.active_client_count() > 1, CommandError::LastClient)
@@ -240,6 +251,11 @@ impl Simulation {
     fn check_request(&self, request: &ClientOperation) -> Result<(), CommandError> {
         self.expect_present(request.client)?;
         ensure(request.key.index() < self.keys.len(), CommandError::NoSuchKey)?;
+        self.check_operation(request)
+    }
+
+    /// The client and the key need not exist yet.
+    fn check_operation(&self, request: &ClientOperation) -> Result<(), CommandError> {
         if let Some(level) = request.level {
             let has_levels = self.settings.protocol.has_setting(&SettingChange::ReadLevel(level));
             ensure(has_levels, CommandError::LeaderlessOnly)?;
@@ -270,7 +286,8 @@ impl Simulation {
             return Ok(());
         };
         ensure(self.settings.protocol.has_conditional_writes(), CommandError::NoConditionalWrites)?;
-        let known = self.clients[request.client.index()].session.last_version(request.key).is_some();
+        let client = self.clients.get(request.client.index());
+        let known = client.is_some_and(|client| client.session.last_version(request.key).is_some());
         ensure(known || matches!(precondition, WritePrecondition::Absent), CommandError::NoKnownVersion)
     }
 
@@ -384,13 +401,14 @@ impl Simulation {
         }
     }
 
-    fn check_newcomer(&self, newcomer: &ClientSpec) -> Result<(), CommandError> {
+    /// The client `leaving` frees its name and its place first.
+    fn check_newcomer(&self, newcomer: &ClientSpec, leaving: Option<ClientId>) -> Result<(), CommandError> {
         let name = &newcomer.name;
-        let is_taken = self.client_named(name).is_some()
+        let is_taken = self.client_named(name).is_some_and(|client| Some(client) != leaving)
             || self.scenario.replicas.iter().any(|it| it.name == *name || it.zone.as_ref() == Some(name));
         ensure(is_valid_name(name), CommandError::InvalidName)?;
         ensure(!is_taken, CommandError::NameTaken(Arc::clone(name)))?;
-        ensure(self.active_client_count() < MAX_CLIENTS, CommandError::TooManyClients)?;
+        ensure(leaving.is_some() || self.active_client_count() < MAX_CLIENTS, CommandError::TooManyClients)?;
         ensure(self.clients.len() < MAX_TOTAL_CLIENTS, CommandError::TooManyJoined)?;
         self.check_node(newcomer.node)?;
         // A client's level may be for its reads alone.

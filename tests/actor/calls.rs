@@ -154,19 +154,19 @@ async fn who_drives_has_only_so_much_time_pass_as_the_answer_takes() {
 
 #[tokio::test(start_paused = true)]
 async fn what_is_written_first_begins_a_key_and_what_is_refused_does_not() {
-    let mut stage = Stage::new(three());
+    let stage = Stage::new(three());
     let refused =
         calls(&stage, call(7, "new", writing("jam"), ConsistencyLevel::One)).await.expect("no panic");
     assert_eq!(refused, Err(CallError::Refused(CommandError::NoSuchReplica(NodeId(7)))));
     let unknown =
         calls(&stage, call(0, "new", KeyOperation::Read, ConsistencyLevel::One)).await.expect("no panic");
     assert_eq!(unknown, Err(CallError::Refused(CommandError::NoSuchKey)));
-    assert_eq!(stage.latest().view.keys.len(), 1);
+    assert_eq!(stage.handle.fresh_snapshot().await.view.keys.len(), 1);
     calls(&stage, call(0, "new", writing("jam"), ConsistencyLevel::One))
         .await
         .expect("no panic")
         .expect("written");
-    assert_eq!(&*stage.latest().view.keys[1], "new");
+    assert_eq!(&*stage.handle.fresh_snapshot().await.view.keys[1], "new");
 }
 
 #[tokio::test(start_paused = true)]
@@ -238,13 +238,14 @@ fn who_has_an_answer_on_another_thread_finds_it_in_the_picture() {
     };
     let cluster = thread::spawn(move || cluster.block_on(task));
     for number in 0..100 {
-        let key = format!("key{number}");
+        let name = format!("pupil{number}");
         let call = ExternalCall {
+            client: ClientSpec::new(&name, NodeId(0)),
             when_paused: PausedClockPolicy::Advance,
-            ..call(0, &key, writing("jam"), ConsistencyLevel::One)
+            ..call(0, "x", writing("jam"), ConsistencyLevel::One)
         };
         asker.block_on(handle.call(call)).expect("written");
-        assert_eq!(handle.snapshots.borrow().view.keys.last().map(|key| &**key), Some(&*key));
+        assert_eq!(handle.snapshots.borrow().view.clients.last().map(|client| &*client.name), Some(&*name));
     }
     drop(handle);
     cluster.join().expect("no panic").expect("it ends in good order");

@@ -108,8 +108,7 @@ impl Laboratory {
         commands.iter().try_for_each(check_texts)?;
         if commands.len() > 1 || is_changed {
             // A refused call must leave no new key and no new client behind.
-            let mut dry_run = simulation.clone();
-            let result = commands.iter().try_for_each(|command| dry_run.apply(command, &mut Vec::new()));
+            let result = simulation.check_call(&commands);
             if is_changed && result != Err(CommandError::NoConditionalWrites) {
                 return Err(CallError::VersionMismatch);
             }
