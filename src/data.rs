@@ -5,6 +5,7 @@ mod conflicts;
 mod crdt;
 mod key_state;
 mod revision;
+mod siblings;
 mod value;
 mod vector;
 mod version;
@@ -15,5 +16,7 @@ pub use crdt::{CrdtState, ValueKind};
 pub use key_state::{KeyState, MergeOutcome, VectorSiblings};
 pub use revision::RevisionPath;
 pub use value::{CrdtUpdate, Value};
+#[cfg(test)]
+pub(crate) use vector::COMPARISONS;
 pub use vector::{Dot, Timestamp, VersionVector};
 pub use version::{CausalDependencies, CausalOrder, Version};

@@ -45,7 +45,9 @@ const MAX_REMEMBERED: usize = 4_096;
 static EMPTY_VECTOR: VersionVector = VersionVector::EMPTY;
 
 fn remember(known: &mut Arc<Vec<Arc<Version>>>, version: &Arc<Version>, conflicts: ConflictResolution) {
-    if known.iter().any(|v| conflicts.covers(v, version)) {
+    // A read of many siblings mostly finds known ones, and those stand nearly in the order of their ids.
+    let same = known.binary_search_by_key(&version.id, |v| v.id).ok().map(|index| &known[index]);
+    if same.into_iter().chain(known.iter()).any(|v| conflicts.covers(v, version)) {
         return;
     }
     let version = version.without_dependencies();

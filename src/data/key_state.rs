@@ -18,6 +18,7 @@ use crate::base::WriteId;
 
 use super::{
     CausalOrder, ConflictResolution, CrdtState, Dot, Version, VersionVector, conflicts::RevisionRank,
+    siblings::SiblingSet,
 };
 
 /// The current versions of one key, at a replica or in a message.
@@ -37,7 +38,7 @@ pub enum KeyState {
 /// Concurrent versions: all in the order of their ids; or the shown winner first, then the hidden ones.
 #[derive(Debug, Clone)]
 pub struct Siblings {
-    versions: Vec<Arc<Version>>,
+    set: SiblingSet,
     shown: usize,
 }
 
@@ -46,7 +47,7 @@ pub struct Siblings {
 pub struct VectorSiblings {
     pub vector: VersionVector,
     /// In the order of their ids.
-    pub versions: Vec<Arc<Version>>,
+    set: SiblingSet,
 }
 
 /// The effect of a merge on the receiving side.
@@ -80,8 +81,8 @@ impl KeyState {
         match self {
             Self::Empty => 0,
             Self::One(version) => u64::from(version.id.0) + 1,
-            Self::Siblings(siblings) => digest_versions(&siblings.versions),
-            Self::VectorSiblings(shared) => digest_versions(&shared.versions) ^ digest_vector(&shared.vector),
+            Self::Siblings(siblings) => siblings.set.digest(),
+            Self::VectorSiblings(shared) => shared.set.digest() ^ digest_vector(&shared.vector),
             Self::Crdt(state) if state.includes_initial_value() => digest_vector(state.seen()),
             Self::Crdt(state) => crate::base::mix(digest_vector(state.seen()) ^ 1),
         }
@@ -98,7 +99,7 @@ impl KeyState {
 
     /// Every version, shown or hidden.
     pub fn all_versions(&self) -> &[Arc<Version>] {
-        if let Self::Siblings(siblings) = self { &siblings.versions } else { self.versions() }
+        if let Self::Siblings(siblings) = self { siblings.set.versions() } else { self.versions() }
     }
 
     fn ids(&self) -> impl Iterator<Item = WriteId> {
@@ -117,8 +118,8 @@ impl KeyState {
         match self {
             Self::Empty => &[],
             Self::One(version) => std::slice::from_ref(version),
-            Self::Siblings(siblings) => &siblings.versions[..siblings.shown],
-            Self::VectorSiblings(shared) => &shared.versions,
+            Self::Siblings(siblings) => &siblings.set.versions()[..siblings.shown],
+            Self::VectorSiblings(shared) => shared.set.versions(),
             Self::Crdt(state) => std::slice::from_ref(state.as_version()),
         }
     }
@@ -131,7 +132,21 @@ impl KeyState {
     pub fn contains(&self, write: &Version) -> bool {
         match self {
             Self::Crdt(state) => state.seen().covers(write.dot),
-            _ => self.ids().any(|id| id == write.id),
+            Self::Siblings(siblings) => siblings.set.contains(write.id),
+            Self::VectorSiblings(shared) => shared.set.contains(write.id),
+            Self::One(version) => version.id == write.id,
+            Self::Empty => false,
+        }
+    }
+
+    /// True if [`Version::covers`] is true for any version, shown or hidden.
+    pub fn covers(&self, write: &Version) -> bool {
+        match self {
+            Self::Siblings(siblings) => siblings.set.covers(write),
+            Self::VectorSiblings(shared) => shared.set.covers(write),
+            Self::Empty | Self::One(_) | Self::Crdt(_) => {
+                self.versions().iter().any(|held| held.covers(write))
+            }
         }
     }
 
@@ -159,7 +174,10 @@ impl KeyState {
         match versions.as_slice() {
             [] => Self::Empty,
             [one] => Self::One(Arc::clone(one)),
-            all => Self::Siblings(Arc::new(Siblings { shown: shown.min(all.len()), versions })),
+            all => Self::Siblings(Arc::new(Siblings {
+                shown: shown.min(all.len()),
+                set: SiblingSet::new(versions),
+            })),
         }
     }
 
@@ -192,11 +210,21 @@ impl KeyState {
             // `write` may be the reading of another counter: then everything that it had seen counts.
             return state.seen().covers(write.dot) && state.seen().includes(&write.context);
         }
-        self.all_versions().iter().any(|held| {
-            held.id == write.id
-                || held.covers(write)
-                || conflicts.uses_timestamps() && held.last_write_order(write).is_gt()
-        })
+        let beats = |held: &Arc<Version>| held.last_write_order(write).is_gt();
+        self.contains(write)
+            || self.covers(write)
+            || conflicts.uses_timestamps() && self.all_versions().iter().any(beats)
+    }
+
+    /// True if [`Self::merge`] would store anything of `other`.
+    pub fn would_store(&self, other: &Self, conflicts: ConflictResolution) -> bool {
+        // A new sibling is stored for certain, so that answer needs no copy of the others.
+        if let (Self::Siblings(_), ConflictResolution::Siblings, None) = (self, conflicts, other.as_crdt())
+            && other.all_versions().iter().any(|version| !self.reflects(version, conflicts))
+        {
+            return true;
+        }
+        matches!(self.clone().merge(other, conflicts), MergeOutcome::Stored { .. })
     }
 
     pub fn merge(&mut self, other: &Self, conflicts: ConflictResolution) -> MergeOutcome {
@@ -295,7 +323,7 @@ impl KeyState {
             vector.truncate(usize::from(max_entries), version.dot.node);
         }
         let versions = [self.versions(), &[version]].concat();
-        Self::VectorSiblings(Arc::new(VectorSiblings { vector, versions }))
+        Self::VectorSiblings(Arc::new(VectorSiblings { vector, set: SiblingSet::new(versions) }))
     }
 
     /// Compares the vectors of the two sets. If neither includes the other, all versions stay.
@@ -317,23 +345,30 @@ impl KeyState {
         let merged = match versions.as_slice() {
             // A single version needs no vector beside its own.
             [version] => Self::One(Arc::clone(version)),
-            _ => Self::VectorSiblings(Arc::new(VectorSiblings { vector, versions })),
+            _ => Self::VectorSiblings(Arc::new(VectorSiblings { vector, set: SiblingSet::new(versions) })),
         };
         self.replace(merged, None)
     }
 
     fn merge_siblings(&mut self, other: &Self, conflicts: ConflictResolution) -> MergeOutcome {
-        let known = self.write_ids();
-        let is_new = |version: &&Arc<Version>| known.binary_search(&version.id).is_err();
-        let new: Vec<&Arc<Version>> = other.all_versions().iter().filter(is_new).collect();
-        // Versions of one side never descend from each other.
+        if self.digest() == other.digest() {
+            return MergeOutcome::Unchanged;
+        }
+        let new = other.all_versions().iter().filter(|version| !self.contains(version));
+        let new = SiblingSet::new(new.cloned().collect());
+        if new.versions().is_empty() {
+            return MergeOutcome::Unchanged;
+        }
+        // Versions of one side never descend from each other. A descendant covers its ancestor, which is quicker to rule out.
+        let has_descendant =
+            |version: &Version, others: &[Arc<Version>]| others.iter().any(|it| it.descends_from(version));
         let (replaced, kept): (Vec<_>, Vec<_>) = self
             .all_versions()
             .iter()
-            .partition(|held| new.iter().any(|version| version.descends_from(held)));
+            .partition(|held| new.covers(held) && has_descendant(held, new.versions()));
         let is_replaced =
-            |version: &Arc<Version>| self.all_versions().iter().any(|held| held.descends_from(version));
-        let added = new.iter().copied().filter(|version| !is_replaced(version));
+            |version: &Version| self.covers(version) && has_descendant(version, self.all_versions());
+        let added = new.versions().iter().filter(|version| !is_replaced(version));
         let mut all: Vec<Arc<Version>> = kept.into_iter().chain(added).cloned().collect();
         all.sort_by_key(|version| version.id);
         let mut shown = all.len();
@@ -344,11 +379,6 @@ impl KeyState {
         let over = replaced.first().map(|version| (version.id, CausalOrder::After));
         self.replace(Self::from_versions(all, shown), over)
     }
-}
-
-fn digest_versions(versions: &[Arc<Version>]) -> u64 {
-    let add = |hash, version: &Arc<Version>| crate::base::mix(hash ^ (u64::from(version.id.0) + 1));
-    versions.iter().fold(u64::MAX, add)
 }
 
 fn digest_vector(vector: &VersionVector) -> u64 {

@@ -63,6 +63,12 @@ enum VectorCounters {
 /// Vectors with at most this many counters need no allocation.
 const INLINE_COUNTERS: usize = 6;
 
+#[cfg(test)]
+thread_local! {
+    /// Calls of [`VersionVector::covers`] on this thread. Each comparison of two versions makes one, and allocates nothing.
+    pub(crate) static COMPARISONS: std::cell::Cell<u64> = const { std::cell::Cell::new(0) };
+}
+
 /// The date of an undated entry.
 const UNDATED: Timestamp = Timestamp::at(i64::MIN);
 
@@ -238,6 +244,8 @@ impl VersionVector {
     }
 
     pub fn covers(&self, dot: Dot) -> bool {
+        #[cfg(test)]
+        COMPARISONS.set(COMPARISONS.get() + 1);
         self.get(dot.node) >= dot.counter
     }
 

@@ -71,8 +71,8 @@ pub(super) fn conflicts_in(
         let (here, there) = (simulation.held(a, key), simulation.held(b, key));
         // Both replicas have seen the siblings that both hold.
         let own = here.all_versions().iter().filter(|version| !there.contains(version));
-        let others = || there.all_versions().iter().filter(|version| !here.contains(version));
-        let mut pairs = own.flat_map(|a| others().map(move |b| (a, b)));
+        let others: Vec<_> = there.all_versions().iter().filter(|version| !here.contains(version)).collect();
+        let mut pairs = own.flat_map(|a| others.iter().map(move |b| (a, *b)));
         pairs.find(|(a, b)| are_in_conflict(ledger, a, b))
     };
     let owners: Vec<NodeId> = simulation.owners(key).collect();

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use super::*;
 use crate::{
-    action::{CausalContext, ClientOperation, Command, KeyOperation},
+    action::{CausalContext, ClientOperation, Command, HealTarget, KeyOperation},
     base::{ClientId, KeyId, NodeId, PartitionId, RunPosition, Seed, SimDuration, SimTime},
-    data::Value,
+    data::{COMPARISONS, Value},
     net::PartitionShape,
     scenario::Scenario,
 };
@@ -46,7 +46,7 @@ fn played(writes: usize, most: usize) -> Timeline {
         if [3, writes - 5].contains(&second) {
             let shape = PartitionShape::Isolate(NodeId::at(second % 2));
             give(&mut timeline, Command::Partition { name: None, shape });
-            give(&mut timeline, Command::Heal(crate::action::HealTarget::All));
+            give(&mut timeline, Command::Heal(HealTarget::All));
         }
     }
     timeline.advance_to(at(writes));
@@ -138,4 +138,43 @@ fn a_revision_in_slices_is_the_same_as_one_at_once() {
     once.undo().and_then(|_| once.undo()).and_then(|_| once.redo()).expect("commands");
     assert_eq!(picture(&slices), picture(&once));
     assert_eq!((slices.log(), slices.can_redo()), (once.log(), true));
+}
+
+/// Comparisons of versions for blind writes at an isolated replica, the heal, and reads on both sides of it.
+fn comparisons_for_siblings(versions: &str, writes: usize) -> u64 {
+    let text = format!(
+        "title: Siblings\nsystem: dynamo\ncluster:\n  replicas: 3\n  versions: {{kind: {versions}}}\n  \
+         replication: {{leaderless: {{write: one, read: one}}}}\n"
+    );
+    let scenario = Scenario::from_text("siblings", text.as_bytes()).expect("a preset");
+    let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
+    let read_everywhere = |timeline: &mut Timeline| {
+        for node in (0..3).map(|node| Some(NodeId(node))) {
+            let (client, key, action) = (ClientId(0), KeyId(0), KeyOperation::Read);
+            give(
+                timeline,
+                Command::Submit(ClientOperation { client, node, key, action, level: None, wait: None }),
+            );
+        }
+    };
+    let before = COMPARISONS.get();
+    give(&mut timeline, Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(0)) });
+    (0..writes).for_each(|value| write(&mut timeline, value));
+    read_everywhere(&mut timeline);
+    give(&mut timeline, Command::Heal(HealTarget::All));
+    while !timeline.simulation().settled() {
+        timeline.step_within(SimTime(u64::MAX));
+    }
+    read_everywhere(&mut timeline);
+    assert_eq!(timeline.simulation().held(NodeId(1), KeyId(0)).versions().len(), writes);
+    COMPARISONS.get() - before
+}
+
+/// Each write meets each sibling, so four times the writes take sixteen times the comparisons. A cube takes 64 times.
+#[test]
+fn siblings_cost_no_more_than_their_square() {
+    for versions in ["dotted", "vector"] {
+        let [few, many] = [100, 400].map(|writes| comparisons_for_siblings(versions, writes));
+        assert!(many < 20 * few, "{versions}: {few} comparisons, then {many}");
+    }
 }

@@ -1,7 +1,7 @@
 //! What replicas come to hold, and which writes are remembered for how long; how stale a value is, and what a read
 //! needs of k; which acknowledged writes are gone.
 
-use std::{ops::ControlFlow, sync::Arc};
+use std::{cell::LazyCell, collections::BTreeMap, ops::ControlFlow, sync::Arc};
 
 use super::{
     Answer, Discarded, KeyLedger, Loss, MAX_CLOSED, MAX_CLOSED_WHILE_READ, MAX_OPEN, Memory, Purge, Record,
@@ -141,26 +141,22 @@ impl KeyLedger {
     fn forget_over(&mut self, limit: usize, simulation: &Simulation) {
         // What all replicas have merged into a counter or a set can no longer be lost.
         let merged = simulation.settings().is_crdt(self.key);
-        let mut held: Vec<WriteId> = Vec::new();
+        let mut states: Vec<&KeyState> = Vec::new();
         for node in (0..self.nodes).map(NodeId::at).filter(|_| !merged) {
-            let ids = simulation.held(node, self.key).all_versions().iter().map(|version| version.id);
+            let state = simulation.held(node, self.key);
             // Most hold the same.
-            ids.for_each(|id| {
-                if !held.contains(&id) {
-                    held.push(id);
-                }
-            });
+            if !states.iter().any(|known| known.digest() == state.digest()) {
+                states.push(state);
+            }
         }
-        let is_kept = |write: &&WriteId| {
-            let closed = || self.closed.find(**write).is_some_and(|record| record.reply() != Reply::Awaited);
-            self.spreading(**write).is_none() && closed()
-        };
-        let kept = held.iter().filter(is_kept).count();
+        let is_held = |record: &Record| states.iter().any(|state| state.contains(&record.version));
+        let kept =
+            self.closed.iter().filter(|record| record.reply() != Reply::Awaited && is_held(record)).count();
         let Count { all, awaited, failed, .. } = self.closed.count;
         let mut over = (all - awaited - kept).saturating_sub(limit);
         for reply in [Reply::Failure, Reply::Success] {
             if reply == Reply::Success || failed > 0 {
-                let gone = |record: &Record| record.reply() == reply && !held.contains(&record.write);
+                let gone = |record: &Record| record.reply() == reply && !is_held(record);
                 over -= self.closed.forget(over, gone, |record| {
                     self.memory = Memory::Partial;
                     let lost = !record.superseded && !merged && record.purge == Purge::Kept;
@@ -219,20 +215,27 @@ impl KeyLedger {
             ) => None,
         };
         let held = forgotten.as_ref().unwrap_or(held);
-        let includes = |record: &Record| {
-            held.contains(&record.version) || held.all_versions().iter().any(|v| v.covers(&record.version))
-        };
+        let includes = |record: &Record| held.contains(&record.version) || held.covers(&record.version);
+        let shown_records = LazyCell::new(|| self.with_records(held));
         let conflicts = simulation.settings().conflict_resolution(self.key);
         // A counter or a set misses every update that it has not seen, however early.
         let is_newer = |record: &Record| {
             held.as_crdt().is_some()
-                || held.versions().iter().all(|shown| self.is_newer(record, shown, conflicts))
+                || shown_records.iter().all(|shown| self.is_newer(record, *shown, conflicts))
         };
         let newer = |record: &&Record| {
             record.acked.is_some_and(|(ack, _)| ack <= acks) && !includes(record) && is_newer(record)
         };
         let mut missing: Vec<&Record> = self.records().filter(newer).collect();
-        missing.retain(|record| self.can_still_come(record, |heir| !includes(heir), simulation));
+        // A write can still come if anything keeps it, or keeps a lacking write that was made on top of it.
+        let comes = |record: &Record| is_kept(&record.version, simulation);
+        let heirs = LazyCell::new(|| {
+            self.records().filter(|heir| !includes(heir) && comes(heir)).collect::<Vec<_>>()
+        });
+        missing.retain(|record| {
+            let stands_for = |heir: &&Record| heir.version.covers(&record.version) || heir.replaces(record);
+            comes(record) || record.superseded && heirs.iter().any(stands_for)
+        });
         missing.sort_by_key(|record| record.acked);
         let initial = self.missing_initial(held).filter(|initial| self.is_initial_kept(initial, simulation));
         let since = if initial.is_some() { SimTime::ZERO } else { missing.first()?.acked?.1 };
@@ -269,8 +272,12 @@ impl KeyLedger {
 
     /// Whether a write is newer than the one shown (SEMANTICS §1): it happened after that, or the two overlap in real
     /// time and it is what the replicas will agree on. Clocks have a say only where time itself has none.
-    fn is_newer(&self, record: &Record, shown: &Version, conflicts: ConflictResolution) -> bool {
-        let other = self.record(shown.id);
+    fn is_newer(
+        &self,
+        record: &Record,
+        (shown, other): (&Version, Option<&Record>),
+        conflicts: ConflictResolution,
+    ) -> bool {
         record.version.covers(shown)
             || self.initial.as_ref().is_some_and(|initial| initial.id == shown.id)
             || other.is_some_and(|other| record.follows(other))
@@ -280,18 +287,11 @@ impl KeyLedger {
                 && !conflicts.prefers(shown, &record.version)
     }
 
-    /// Whether anything still keeps this write or, where it was superseded, one that was written on top of it and that
-    /// the replica `lacks`, too.
-    fn can_still_come(
-        &self,
-        record: &Record,
-        lacks: impl Fn(&Record) -> bool,
-        simulation: &Simulation,
-    ) -> bool {
-        let stands_for =
-            |heir: &&Record| (heir.version.covers(&record.version) || heir.replaces(record)) && lacks(heir);
-        let comes = |record: &Record| is_kept(&record.version, simulation);
-        comes(record) || record.superseded && self.records().filter(stands_for).any(comes)
+    /// The shown versions, each with its record if that is remembered.
+    fn with_records<'a>(&'a self, held: &'a KeyState) -> Vec<(&'a Version, Option<&'a Record>)> {
+        let records = self.records().filter(|record| held.contains(&record.version));
+        let records: BTreeMap<WriteId, &Record> = records.map(|record| (record.write, record)).collect();
+        held.versions().iter().map(|shown| (&**shown, records.get(&shown.id).copied())).collect()
     }
 
     /// Notes what a read that began at `asked`, after `acks` acknowledgements, needs of k.

@@ -3,7 +3,7 @@
 use crate::{
     action::{AntiEntropy, DigestKind},
     base::{KeyId, NodeId},
-    data::{KeyState, MergeOutcome},
+    data::KeyState,
     protocol::{Replica, is_purgeable, leaderless::SyncDirection},
     sim::{NodeStatus, Simulation},
 };
@@ -56,7 +56,7 @@ impl Simulation {
         if self.held(node, key).is_empty() && is_purgeable(held, self.clock(node), self.settings()) {
             return false;
         }
-        matches!(self.held(node, key).clone().merge(held, conflicts), MergeOutcome::Stored { .. })
+        self.held(node, key).would_store(held, conflicts)
     }
 
     /// True if `to` would store anything that `from` holds.

@@ -185,7 +185,7 @@ impl Simulation {
                 .hints()
                 .filter(is_fresh)
                 .chain(potential)
-                .any(|(to, key, held)| self.is_new_to(to, key, held) && self.can_deliver_hint(from, to))
+                .any(|(to, key, held)| self.can_deliver_hint(from, to) && self.is_new_to(to, key, held))
         })
     }
 
