@@ -87,8 +87,9 @@ impl AtomicityPrefix<'_> {
         }
     }
 
-    /// Operations that may come next: none of those still to come precedes them, in real time or in their session.
-    fn candidates(&self) -> Vec<usize> {
+    /// The wanted operations that may come next: none of those still to come precedes them, in real time or in their
+    /// session.
+    fn candidates(&self, is_wanted: impl Fn(usize) -> bool) -> Vec<usize> {
         let to_come = || self.by_invocation[self.done_prefix..].iter().filter(|call| !self.done[**call]);
         let mut open = Vec::new();
         let mut over = u64::MAX;
@@ -97,7 +98,9 @@ impl AtomicityPrefix<'_> {
                 break;
             }
             over = over.min(self.calls[*call].returned.unwrap_or(u64::MAX));
-            open.push(*call);
+            if is_wanted(*call) {
+                open.push(*call);
+            }
         }
         let waits_for_session = |call: &RegisterOperation| {
             let others = to_come().map(|other| &self.calls[*other]);
@@ -118,8 +121,8 @@ impl OrderPrefix for AtomicityPrefix<'_> {
 
     fn append_reads(&mut self) -> bool {
         loop {
-            let mut reads = self.candidates();
-            reads.retain(|call| self.source(*call).is_some_and(|source| self.last.contains(&source)));
+            let reads =
+                self.candidates(|call| self.source(call).is_some_and(|source| self.last.contains(&source)));
             if reads.is_empty() {
                 return self.trail.len() == self.calls.len();
             }
@@ -138,8 +141,7 @@ impl OrderPrefix for AtomicityPrefix<'_> {
         if !is_new || is_oldest_needed {
             return Ok(Vec::new());
         }
-        let mut writes = self.candidates();
-        writes.retain(|call| self.calls[*call].is_write());
+        let mut writes = self.candidates(|call| self.calls[call].is_write());
         writes.sort_by_key(|call| Reverse(self.calls[*call].returned.unwrap_or(u64::MAX)));
         Ok(writes)
     }
