@@ -12,6 +12,7 @@ mod json;
 mod judge;
 mod linear;
 mod link;
+mod long_run;
 mod new;
 mod notes;
 mod output;

@@ -446,3 +446,27 @@ fn a_run_says_each_sentence_before_what_follows_it() {
         .collect();
     assert!(places.is_sorted(), "{places:?}\n{told}");
 }
+
+#[test]
+fn a_workload_of_years_gets_a_warning_before_it_begins() {
+    let years = b"title: Years\ncluster: {replicas: 3}\nworkload: {stop: 300000000s}\n";
+    for line in [
+        "check -",
+        "run -",
+        "run - --json",
+        "run - --why a",
+        "export - --format csv",
+        "export - --format svg",
+        "export - --format html",
+    ] {
+        let mut program = command();
+        program.args(line.split(' ')).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
+        let mut child = program.spawn().expect("a program");
+        child.stdin.take().expect("a pipe").write_all(years).expect("it reads");
+        let told = BufReader::new(child.stderr.take().expect("a pipe")).lines().map_while(Result::ok);
+        let kinds: Vec<_> =
+            told.take(2).filter_map(|line| Some(line.split_once(':')?.0.to_owned())).collect();
+        child.kill().and_then(|()| child.wait()).expect("an end");
+        assert_eq!(kinds, ["warning", "help"], "{line}");
+    }
+}

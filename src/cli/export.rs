@@ -6,12 +6,14 @@ use super::{
     args::{ExportArgs, ExportFormatArg, PictureArgs},
     given::{export_error, load},
     handout::load_content,
+    long_run::with_progress_message,
     output::{ConsoleOutput, EXIT_REFUSED},
 };
 use crate::{
     base::Seed,
     classroom::handout::page,
     export::{ExportFormat, ExportedRun},
+    lab,
     terminal::cast::AsciicastVersion,
 };
 
@@ -42,7 +44,16 @@ pub(super) fn export(args: &ExportArgs, out: &mut ConsoleOutput) -> u8 {
         return out.write_output(&page(&content), args.output.as_deref());
     };
     let Some(scenario) = load(&args.preset, out) else { return EXIT_REFUSED };
-    let run = ExportedRun::from_scenario(&scenario, args.seed.map_or(scenario.seed, Seed), format);
+    let seed = args.seed.map_or(scenario.seed, Seed);
+    let run = with_progress_message(&args.preset, &scenario, || {
+        ExportedRun::from_scenario(&scenario, seed, format)
+    });
+    if lab::is_cut_off(&run.timeline) {
+        out.error(&format!(
+            "warning: the run is too long, so the export ends at {}",
+            run.timeline.position().at
+        ));
+    }
     let text = match run.text(format, args.key.as_deref()) {
         Ok(text) => text,
         Err(refused) => return out.refuse(&export_error(&refused, args.key.as_deref().unwrap_or_default())),

@@ -12,6 +12,7 @@ use crate::{
 use super::{
     args::{HandoutArgs, HandoutFormatArg, PageArgs},
     given::{find_lesson, load},
+    long_run::with_progress_message,
     output::{ConsoleOutput, EXIT_REFUSED},
 };
 
@@ -60,5 +61,5 @@ pub(super) fn load_content(
         page: page.address(),
         link: RunLink::to_preset(&scenario, seed),
     };
-    Some(HandoutContent::of(&scenario, seed, reference))
+    Some(with_progress_message(preset, &scenario, || HandoutContent::of(&scenario, seed, reference)))
 }

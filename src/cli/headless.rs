@@ -1,11 +1,6 @@
 //! `run` and `check` for people: a line for each event, then the results.
 
-use std::{
-    io::{self, IsTerminal as _, Write as _},
-    sync::{Arc, mpsc},
-    thread,
-    time::Duration,
-};
+use std::sync::Arc;
 
 use crate::{
     base::Seed,
@@ -17,6 +12,7 @@ use crate::{
 
 use super::{
     given::load,
+    long_run::with_progress_message,
     output::{ConsoleOutput, EXIT_REFUSED},
     repeated_lines::{RunLine, background_pattern, fold_repetitions},
 };
@@ -24,33 +20,11 @@ use super::{
 /// The number of lost writes that the summary explains.
 const MAX_LOSSES: usize = 8;
 
-/// The time after which a message says that the work goes on.
-const PROGRESS_DELAY: Duration = Duration::from_secs(5);
-
-/// Does work that may take long, and says so to a person at the terminal. The output stays the same at any
-/// speed.
-fn with_progress_message<T>(name: &str, work: impl FnOnce() -> T) -> T {
-    if !io::stderr().is_terminal() {
-        return work();
-    }
-    let (done, waits) = mpsc::channel::<()>();
-    thread::scope(|scope| {
-        scope.spawn(move || {
-            if waits.recv_timeout(PROGRESS_DELAY) == Err(mpsc::RecvTimeoutError::Timeout) {
-                let _ = writeln!(io::stderr(), "{name} takes long and goes on; Ctrl-C ends it.");
-            }
-        });
-        let result = work();
-        drop(done);
-        result
-    })
-}
-
 /// `laggard run PRESET`.
 pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, out: &mut ConsoleOutput) -> u8 {
     out.print(&format!("{}  (seed {})\n", scenario.title, seed.0));
     let mut events = Vec::new();
-    let report = with_progress_message(&scenario.title, || {
+    let report = with_progress_message(&scenario.title, scenario, || {
         lab::run(scenario, seed, |timeline, fact| {
             let line = (Narrator { timeline }).line(fact);
             events.extend(line.map(|line| (background_pattern(&fact.kind, &line.text), line)));
@@ -139,7 +113,7 @@ pub(super) fn check(presets: &[String], seed: Option<Seed>, out: &mut ConsoleOut
             continue;
         };
         let seed = seed.unwrap_or(scenario.seed);
-        let mut report = with_progress_message(preset, || lab::run(&scenario, seed, |_, _| {}));
+        let mut report = with_progress_message(preset, &scenario, || lab::run(&scenario, seed, |_, _| {}));
         report.findings.extend(scenario.goal.as_ref().map(|goal| ExpectationResult {
             line: goal.line,
             what: "the goal".into(),

@@ -22,7 +22,7 @@ use crate::{
     sim::{DropReason, EventKind, Fact, OperationOutcome},
 };
 
-use super::output::ConsoleOutput;
+use super::{long_run::with_progress_message, output::ConsoleOutput};
 
 pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, out: &mut ConsoleOutput) -> u8 {
     let replicas: Vec<&str> = scenario.replicas.iter().map(|replica| &*replica.name).collect();
@@ -32,12 +32,13 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, out: &mut ConsoleOutput)
         "replicas": replicas, "clients": clients,
     });
     out.print(&format!("{header}\n"));
-    let report = lab::run(scenario, seed, |timeline, fact| {
+    let print_fact = |timeline: &Timeline, fact: &Fact| {
         let mut line = fact_json(timeline, fact);
         line["step"] = fact.at.step.into();
         line["at_ns"] = fact.at.at.0.into();
         out.print(&format!("{line}\n"));
-    });
+    };
+    let report = with_progress_message(&scenario.title, scenario, || lab::run(scenario, seed, print_fact));
     for finding in &report.findings {
         let (verdict, evidence) = finding.verdict.name_and_evidence();
         let why = match &finding.verdict {

@@ -5,7 +5,10 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use super::output::{ConsoleOutput, EXIT_REFUSED};
+use super::{
+    long_run::with_progress_message,
+    output::{ConsoleOutput, EXIT_REFUSED},
+};
 use crate::{
     action::Command,
     base::{KeyId, Seed, SimTime, WriteId},
@@ -39,7 +42,8 @@ pub(super) fn why(
     form: ExplanationFormat,
     out: &mut ConsoleOutput,
 ) -> u8 {
-    let mut timeline = lab::run(scenario, seed, |_, _| {}).timeline;
+    let mut timeline =
+        with_progress_message(&scenario.title, scenario, || lab::run(scenario, seed, |_, _| {})).timeline;
     if let Some(at) = at {
         let end = timeline.position().at;
         if at > end {

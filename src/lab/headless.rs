@@ -7,7 +7,7 @@ use crate::{
     action::{Command, Condition, WorkloadSwitch},
     base::{RunPosition, Seed, SimDuration, SimTime},
     check::Verdict,
-    scenario::Scenario,
+    scenario::{Scenario, StepAction, StepTiming},
     sim::Fact,
 };
 
@@ -115,7 +115,38 @@ fn run_within(
         let verdict = if is_complete { judge() } else { cut_off(&timeline) };
         report(expectation.line, format!("expectation {number}"), verdict);
     }
+    if !is_complete && scenario.expect.is_empty() && step_positions.len() == scenario.script.len() {
+        report(0, "the end of the run".into(), cut_off(&timeline));
+    }
     RunReport { timeline, findings, said, judged, step_positions }
+}
+
+/// True if [`run`] ended this line at its limit of steps.
+pub fn is_cut_off(timeline: &Timeline) -> bool {
+    timeline.position().step >= MAX_STEPS
+}
+
+/// The number of operations that the workload asks for in [`run`], on average. Steps that wait for a condition may add more.
+pub fn workload_operations(scenario: &Scenario) -> u64 {
+    let Some(workload) = &scenario.workload else { return 0 };
+    let later = |time: SimTime, span: SimDuration| SimTime(time.0.saturating_add(span.0));
+    let (mut now, mut stopped_at) = (SimTime::ZERO, None);
+    for step in &scenario.script {
+        now = match step.timing {
+            StepTiming::At(at) | StepTiming::AtPosition(RunPosition { at, .. }) => now.max(at),
+            StepTiming::After(span) => later(now, span),
+            StepTiming::Next | StepTiming::Since { .. } | StepTiming::When(..) => now,
+        };
+        match step.action {
+            StepAction::Pause(span) => now = later(now, span),
+            StepAction::Do(Command::Workload(WorkloadSwitch::Stop)) => stopped_at = stopped_at.or(Some(now)),
+            _ => {}
+        }
+    }
+    let after_script = if workload.max_operations.is_some() { REST_LIMIT } else { WORKLOAD_LIMIT };
+    let end = workload.stop_at.unwrap_or(later(now, after_script));
+    let end = stopped_at.map_or(end, |at| at.min(end));
+    (end.0 / workload.mean_interval.0.max(1)).min(workload.max_operations.unwrap_or(u64::MAX))
 }
 
 /// False for a step without a claim.
@@ -230,5 +261,32 @@ mod tests {
         );
         assert!(told[1].starts_with("expectation 1: Unknown("), "{told:?}");
         assert_eq!(report.exit_code(), 3);
+    }
+
+    fn preset(rest: &str) -> Arc<Scenario> {
+        let text = format!("title: long\ncluster: {{replicas: 3}}\n{rest}");
+        Arc::new(Scenario::from_text("long", text.as_bytes()).expect("a preset"))
+    }
+
+    #[test]
+    fn a_run_without_expectations_is_unknown_if_it_was_cut_off() {
+        let exit_code = |stop| {
+            run_within(&preset(&format!("workload: {{stop: {stop}}}")), Seed(1), 1_000, |_, _| ()).exit_code()
+        };
+        assert_eq!((exit_code("300000000s"), exit_code("1s")), (3, 0));
+    }
+
+    #[test]
+    fn the_workload_asks_for_operations_until_its_first_end() {
+        for (rest, operations) in [
+            ("", 0),
+            ("workload: {stop: 300000000s}", 3_000_000_000),
+            ("workload: {rate: 1000/s}", 10_000),
+            ("workload: {stop: 50}", 50),
+            ("workload: {}\nscript: [{pause: 1h}]", 36_100),
+            ("workload: {stop: 300000000s}\nscript: [{pause: 5s}, {workload: stop}, {pause: 1h}]", 50),
+        ] {
+            assert_eq!(workload_operations(&preset(rest)), operations, "{rest}");
+        }
     }
 }

@@ -8,6 +8,7 @@ use crate::{
     cli::{
         args::{ExportArgs, ThemeArg},
         given::{export_error, load, parse_time},
+        long_run::with_progress_message,
         output::{ConsoleOutput, EXIT_REFUSED},
     },
     export::ExportError,
@@ -58,7 +59,8 @@ impl PictureExport {
         let (from, at, options) =
             (time(&args.picture.from, "--from")?, time(&args.picture.at, "--at")?, render_options(args)?);
         let scenario = load(&args.preset, out).ok_or(None)?;
-        let report = lab::run(&scenario, args.seed.map_or(scenario.seed, Seed), |_, _| {});
+        let seed = args.seed.map_or(scenario.seed, Seed);
+        let report = with_progress_message(&args.preset, &scenario, || lab::run(&scenario, seed, |_, _| {}));
         let focus = focus_key(args, &scenario, &report.timeline)?;
         let (from, at) = (from.unwrap_or_default(), at.unwrap_or(report.timeline.end().at));
         if from > at {
