@@ -43,7 +43,7 @@ x-shared:
       content: *problem
     '500': &500 {description: the program has a bug, content: *problem}
     '501': &501
-      description: 'the write has a condition, and no leader judges it: only presets with regions have one'
+      description: 'the write has a condition, and no leader judges it: only presets with a primary or with regions have one'
       content: *problem
     '503': &503
       description: >-
@@ -114,6 +114,7 @@ x-shared:
   reading: &reading [*at, *client, *level, *session, *prefer, *if-none-match]
   writing: &writing [*at, *client, *level, *session, *prefer, *if-none-match, *context, *if-match]
   patching: &patching [*at, *client, *level, *session, *prefer]
+  merging: &merging [*at, *client, *level, *session, *prefer, *if-none-match, *if-match]
 
   # `STEP` becomes the schema of the preset's step with the name of the address.
   step: &step
@@ -140,7 +141,7 @@ paths:
       responses: {<<: [*any, *write], '200': *written}
     patch:
       summary: Merges a JSON object into what the asked replica holds (RFC 7396).
-      parameters: *patching
+      parameters: *merging
       requestBody: {required: true, content: {application/json: *object}}
       responses: {<<: [*any, *write], '200': *written}
   /kv/{key}:

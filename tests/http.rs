@@ -4,6 +4,8 @@
 mod journal;
 #[path = "support/runs.rs"]
 mod runs;
+#[path = "http/conditions.rs"]
+mod conditions;
 #[path = "http/truth.rs"]
 mod truth;
 

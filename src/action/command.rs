@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    base::{ClientId, KeyId, MessageId, NodeId, PartitionId, SimDuration},
+    base::{ClientId, KeyId, MessageId, NodeId, PartitionId, SimDuration, WriteId},
     data::{CrdtUpdate, Timestamp, Value, ValueKind, VersionVector},
     net::{LinkChange, LinkSelector, PartitionShape},
 };
@@ -200,6 +200,8 @@ pub enum WritePrecondition {
     Absent,
     /// The key has the version that the client read or wrote last; none where it found nothing.
     LastRead,
+    /// The key has the version of this write, whoever has read it.
+    Version(WriteId),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -11,6 +11,7 @@ pub(crate) mod either;
 mod lesson;
 mod line;
 mod network;
+mod precondition;
 mod quantity;
 pub(crate) mod settings;
 mod step;
@@ -33,6 +34,7 @@ pub use network::{
     DistributionConfig, EmpiricalDistribution, Exponential, LatencyConfig, LinkConfig, Lognormal,
     MixtureComponent, NetworkConfig, Normal, Pareto, Quantile, Uniform,
 };
+pub use precondition::VersionPrecondition;
 pub use quantity::{ByteSize, ClockDrift, DurationOrOff, ReplicaName, SignedDuration, SpeculativeRetry};
 pub use settings::{
     AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, ElectionTimeout,
@@ -41,8 +43,7 @@ pub use settings::{
 };
 pub use step::{
     CompareStep, CounterStep, DeleteStep, MessageFaultKind, MessageStep, PartitionConfig, PartitionStep,
-    PromoteStep, PromotionConfig, ReadStep, SetElementStep, SkewStep, StepConfig, VersionPrecondition,
-    WriteContext, WriteStep,
+    PromoteStep, PromotionConfig, ReadStep, SetElementStep, SkewStep, StepConfig, WriteContext, WriteStep,
 };
 pub use value::{ExpectedValues, InitialValue, Literal, PauseDuration, TypedInitialValue};
 

@@ -53,6 +53,7 @@ impl<'a> SchemaAlternative<'a> {
             Some("size") => "a number of bytes",
             Some("rate") => "a rate",
             Some("drift") => "a clock drift",
+            Some("version") => "a version",
             Some("value") => "text or a whole number",
             Some("outcome") => "text, a whole number or null",
             Some("nothing") => "nothing",

@@ -9,6 +9,7 @@ use std::rc::Rc;
 use serde_json::Value as Json;
 use serde_yaml::Value;
 
+use super::file::VersionPrecondition;
 use super::locate::{LocatedValue, MapEntry, NodeContent};
 use super::path::{BorrowedPath, PathRef, PathSegment};
 use super::problem::{Corrections, ErrorCollector, quoted};
@@ -280,6 +281,7 @@ impl<'a> SchemaValidator<'a, '_> {
             "share" => parse_share(written).map(|_| true),
             "rate" => parse_rate(written).map(|_| true),
             "drift" => parse_drift(written).map(|_| true),
+            "version" => Ok(VersionPrecondition::parse(written).is_some()),
             _ => Ok(value.is_string() || value.is_i64()),
         }
     }

@@ -30,8 +30,6 @@ pub enum CallError {
     Reverted,
     #[error("The cluster no longer remembers this operation: too many came after it.")]
     Forgotten,
-    #[error("This client has read or written another version last. Nothing was done.")]
-    VersionMismatch,
     #[error("A key, a value or a name is blank, too long, or has an invisible character. Nothing was done.")]
     InvalidText,
     /// With the reason why the disk takes no more.
@@ -72,9 +70,6 @@ impl CallError {
                 unknown_outcome_advice(OperationKind::Write)
             }
             Self::Reverted => "Ask again: the request then belongs to the present run.",
-            Self::VersionMismatch => {
-                "Read it again by the same client (a cookie client=NAME), and send its ETag with If-Match."
-            }
             Self::Closed => "Start it again.",
             Self::Refused(refused) => match refused {
                 NoSuchKey => "Write it with PUT.",

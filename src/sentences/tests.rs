@@ -574,7 +574,6 @@ fn call_errors() -> Vec<CallError> {
         C::PausedDuringCall,
         C::Reverted,
         C::Forgotten,
-        C::VersionMismatch,
         C::Closed,
     ];
     errors.extend(refused.map(C::Refused));

@@ -114,7 +114,6 @@ impl From<CallError> for HttpError {
             CallError::DiskFull(_) => StatusCode::INSUFFICIENT_STORAGE,
             CallError::NotKept => StatusCode::INTERNAL_SERVER_ERROR,
             CallError::Reverted => StatusCode::CONFLICT,
-            CallError::VersionMismatch => StatusCode::PRECONDITION_FAILED,
             CallError::Refused(refused) => match refused {
                 CommandError::NoSuchKey => StatusCode::NOT_FOUND,
                 CommandError::TooManyKeys(_) | CommandError::TooManyClients | CommandError::TooManyJoined => {

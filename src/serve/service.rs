@@ -27,10 +27,10 @@ use super::{
 };
 use crate::{
     action::{
-        CausalContext, ClientSpec, Command, ConsistencyLevel, GuaranteeFallback, KeyOperation, RoutingPolicy,
-        SessionGuarantee,
+        CausalContext, ClientSpec, Command, ConsistencyLevel, GuaranteeFallback, KeyOperation, OperationKind,
+        ReadConsistency, RoutingPolicy, SessionGuarantee,
     },
-    base::{NodeId, SimDuration, WriteId},
+    base::{NodeId, SimDuration},
     check::run_history::RunOperation,
     classroom::{
         participants::{Classroom, NAME_PREFIX, Participant, ParticipantClients},
@@ -41,6 +41,7 @@ use crate::{
         limits::{MAX_CLIENTS, MAX_KEY_LENGTH},
         problem::nearest,
     },
+    sim::ClusterView,
 };
 
 #[derive(Debug)]
@@ -114,13 +115,11 @@ impl ClusterService {
         Arc::clone(&self.handle.snapshots.borrow())
     }
 
-    /// Runs one operation. `expected_write` as in [`ExternalCall`].
     pub(crate) async fn run_operation(
         &self,
         request: &RequestContext,
         key: &str,
         action: KeyOperation,
-        expected_write: Option<WriteId>,
     ) -> HttpResult<CompletedOperation> {
         if key.chars().count() > MAX_KEY_LENGTH || key.chars().any(char::is_control) {
             let detail = format!("A key has at most {MAX_KEY_LENGTH} characters, and no control characters.");
@@ -147,7 +146,6 @@ impl ClusterService {
             at,
             key: key.into(),
             action,
-            expected_write,
             level,
             when_paused,
             cause: source,
@@ -275,6 +273,17 @@ impl RequestContext {
     /// The same request to a certain replica.
     pub(super) fn with_replica(self, at: Option<NodeId>) -> Self {
         Self { at, ..self }
+    }
+
+    /// The same request as a read of the leader's version, unless it names a replica or a level of its own.
+    pub(super) fn at_leader(self, view: &ClusterView) -> Self {
+        let strong = ConsistencyLevel::Fresh(ReadConsistency::Strong);
+        if view.settings.check_level(strong, OperationKind::Read).is_ok() {
+            return Self { level: self.level.or(Some(strong)), ..self };
+        }
+        let mut roles = view.replicas.iter().map(|replica| replica.role_label.as_ref());
+        let leader = roles.position(|role| role.is_some_and(|role| role.is_leader));
+        Self { at: self.at.or(leader.map(NodeId::at)), ..self }
     }
 
     /// The context of a write that names none.

@@ -9,9 +9,7 @@ use crate::{
         CausalContext, ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, RequiredResponses,
         RoutingPolicy,
     },
-    base::{
-        ClientId, KeyId, NodeId, OperationId, RandomPurpose, RandomStream, SimDuration, SimTime, WriteId,
-    },
+    base::{ClientId, KeyId, NodeId, OperationId, RandomPurpose, RandomStream, SimDuration, SimTime},
     data::{CrdtUpdate, Value, ValueKind, VersionVector},
     protocol::{ClientRequest, Placement},
     scenario::WorkloadSpec,
@@ -71,11 +69,6 @@ impl Simulation {
 
     pub fn is_waiting(&self, client: ClientId) -> bool {
         self.open.iter().any(|(_, open)| open.client == client)
-    }
-
-    /// The version of `key` that a client read or wrote last.
-    pub fn last_known(&self, client: ClientId, key: KeyId) -> Option<WriteId> {
-        self.clients.get(client.index())?.session.last_version(key).flatten()
     }
 
     /// `seed_key` identifies the operation for its random draws.

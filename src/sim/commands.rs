@@ -288,7 +288,7 @@ impl Simulation {
         ensure(self.settings.protocol.has_conditional_writes(), CommandError::NoConditionalWrites)?;
         let client = self.clients.get(request.client.index());
         let known = client.is_some_and(|client| client.session.last_version(request.key).is_some());
-        ensure(known || matches!(precondition, WritePrecondition::Absent), CommandError::NoKnownVersion)
+        ensure(known || *precondition != WritePrecondition::LastRead, CommandError::NoKnownVersion)
     }
 
     fn check_partition(&self, shape: &PartitionShape) -> Result<(), CommandError> {

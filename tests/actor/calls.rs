@@ -29,7 +29,6 @@ fn call(at: u16, key: &str, act: KeyOperation, level: ConsistencyLevel) -> Exter
         at,
         key: key.into(),
         action: act,
-        expected_write: None,
         level,
         when_paused: patience,
         cause,
@@ -186,18 +185,6 @@ async fn who_is_not_there_joins_with_the_first_request_and_leaves_with_it() {
     assert_eq!(names(&mut stage), ["you", "ada"]);
     stage.ask(LaboratoryRequest::Seek(RunPosition::default())).await;
     assert_eq!(names(&mut stage), ["you"]);
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_call_may_hang_on_what_its_client_knows() {
-    let stage = Stage::new(three());
-    let first = calls(&stage, call(0, "x", writing("jam"), ConsistencyLevel::One)).await.expect("no panic");
-    let first = first.expect("written").write();
-    let then =
-        |value| ExternalCall { expected_write: first, ..call(0, "x", writing(value), ConsistencyLevel::One) };
-    calls(&stage, then("fig")).await.expect("no panic").expect("nobody wrote since");
-    let late = calls(&stage, then("plum")).await.expect("no panic");
-    assert_eq!(late, Err(CallError::VersionMismatch));
 }
 
 #[tokio::test(start_paused = true)]

@@ -4,10 +4,10 @@ use std::{cell::RefCell, sync::Arc};
 
 use laggard::{
     action::{
-        ClientOperation, Command, KeyOperation, MessageFault, OperationKind, PromotionMethod, ReadPreference,
-        SettingChange, WritePropagation,
+        CausalContext, ClientOperation, Command, KeyOperation, MessageFault, OperationKind, PromotionMethod,
+        ReadPreference, SettingChange, WritePrecondition, WritePropagation,
     },
-    base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration},
+    base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration, WriteId},
     data::Value,
     lab::{CommandSource, SavedRun, Timeline, encode_journal, encode_session, run},
     net::PartitionShape,
@@ -180,6 +180,29 @@ fn again(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
     }
     report.timeline.seek(end);
     (report.timeline, all)
+}
+
+#[test]
+fn a_saved_session_keeps_the_version_that_a_write_names() {
+    let scenario = Arc::new(Scenario::find("dynamodb-global").expect("a preset"));
+    let mut timeline = Timeline::new(Arc::clone(&scenario), scenario.seed);
+    for (value, write) in [(Value::Number(1), 0), (Value::Number(2), 7), (Value::Tombstone, 1)] {
+        let context = CausalContext::Conditional(WritePrecondition::Version(WriteId(write)));
+        let action = KeyOperation::Write { value, context, stamp: None };
+        let operation = ClientOperation {
+            client: ClientId(0),
+            node: None,
+            key: KeyId(0),
+            action,
+            level: None,
+            wait: None,
+        };
+        timeline.apply(Command::Submit(operation), CommandSource::Program).expect("a leader judges it");
+    }
+    make(&mut timeline, &Move::Advance(SimDuration::secs(1)));
+    let end = timeline.position();
+    let text = encode_session(&scenario, scenario.seed, timeline.log(), end).expect("a preset can say it");
+    assert_eq!(picture(&again(&text, scenario.seed, end).0), picture(&timeline), "{text}");
 }
 
 #[test]

@@ -171,7 +171,7 @@ pub(crate) async fn read_or_write(
     require_participant(&service.class, &headers)?;
     let snapshot = service.snapshot();
     let action = write.map_or(Ok(KeyOperation::Read), |text| parse_operation(&snapshot, text.trim()))?;
-    let done = service.run_operation(&request, snapshot.key_name(snapshot.focus), action, None).await?;
+    let done = service.run_operation(&request, snapshot.key_name(snapshot.focus), action).await?;
     Ok(json_response(&operation_json(&done.operation, &service.snapshot(), None)))
 }
 

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use crate::{
     action::{ClientOperation, ClientSpec, Command, ConsistencyLevel, KeyOperation, OperationKind},
-    base::{ClientId, KeyId, NodeId, RunPosition, SimTime, WriteId},
+    base::{ClientId, KeyId, NodeId, RunPosition, SimTime},
     check::run_history::RunOperation,
     classroom::participants::ParticipantClients,
     lab::{ClockState, CommandSource, LoggedCommand, StatusMessage, saved::check_texts},
@@ -30,8 +30,6 @@ pub struct ExternalCall {
     /// A write to an unknown key creates it.
     pub key: Arc<str>,
     pub action: KeyOperation,
-    /// If set, the call fails unless this is the last version of the key that the client has read or written.
-    pub expected_write: Option<WriteId>,
     /// `None`: the client's level, else the cluster's.
     pub level: Option<ConsistencyLevel>,
     pub when_paused: PausedClockPolicy,
@@ -75,7 +73,7 @@ impl PendingCall {
 
 impl Laboratory {
     pub(in crate::lab) fn submit_call(&mut self, call: ExternalCall) -> Result<PendingCall, CallError> {
-        let ExternalCall { client, participant, at: node, key, action, level, when_paused, cause, .. } = call;
+        let ExternalCall { client, participant, at: node, key, action, level, when_paused, cause } = call;
         if self.timeline.is_in_past() {
             return Err(CallError::InPast);
         }
@@ -95,8 +93,6 @@ impl Laboratory {
             ClientId::at(simulation.clients().len())
         });
         let known = simulation.keys().iter().position(|known| *known == key).map(KeyId::at);
-        let last_known = known.and_then(|key| simulation.last_known(client, key));
-        let is_changed = call.expected_write.is_some() && last_known != call.expected_write;
         let next_key = KeyId::next_free(simulation.keys());
         match action.kind() {
             _ if known.is_some() => {}
@@ -106,13 +102,9 @@ impl Laboratory {
         let key = known.unwrap_or(next_key);
         commands.push(Command::Submit(ClientOperation { client, node, key, action, level, wait: None }));
         commands.iter().try_for_each(check_texts)?;
-        if commands.len() > 1 || is_changed {
+        if commands.len() > 1 {
             // A refused call must leave no new key and no new client behind.
-            let result = simulation.check_call(&commands);
-            if is_changed && result != Err(CommandError::NoConditionalWrites) {
-                return Err(CallError::VersionMismatch);
-            }
-            result?;
+            simulation.check_call(&commands)?;
         }
         self.apply_commands(commands, &cause)?;
         if let Some(clients) = participant {

@@ -119,10 +119,9 @@ impl<'a> ScriptEncoder<'a> {
         match operation.action {
             KeyOperation::Read => step.read = Some(file::ReadStep { by, at, key, level }),
             KeyOperation::Write { value, context, stamp } => {
-                let requires = |precondition| context == CausalContext::Conditional(precondition);
-                let if_absent = requires(WritePrecondition::Absent).then_some(true);
-                let if_version =
-                    requires(WritePrecondition::LastRead).then_some(file::VersionPrecondition::Last);
+                let precondition = if let CausalContext::Conditional(it) = context { Some(it) } else { None };
+                let if_absent = (precondition == Some(WritePrecondition::Absent)).then_some(true);
+                let if_version = precondition.and_then(file::VersionPrecondition::of);
                 let context = self.write_context(&context);
                 if value.is_tombstone() && stamp.is_none() {
                     step.delete =

@@ -245,5 +245,6 @@ fn check_precondition(context: &CausalContext, held: &KeyState, last_read: Optio
             held.versions().iter().all(|version| version.value.is_tombstone())
         }
         CausalContext::Conditional(WritePrecondition::LastRead) => held.newest() == last_read,
+        CausalContext::Conditional(WritePrecondition::Version(write)) => held.newest() == Some(*write),
     }
 }

@@ -13,6 +13,7 @@ use super::{
     client::ClientConfig,
     condition::ConditionConfig,
     either::either,
+    precondition::VersionPrecondition,
     quantity::SignedDuration,
     settings::{ConsistencyLevelConfig, ReplicaWaitConfig, SettingsStep},
     value::{ExpectedValues, Literal, PauseDuration, present},
@@ -194,17 +195,9 @@ pub struct WriteStep {
     pub wait: Option<ReplicaWaitConfig>,
     /// Under a primary: whether it is refused where the key has a value. Default: false.
     pub if_absent: Option<bool>,
-    /// Under a primary: it is refused unless the key still has this version.
+    /// Under a primary: it is refused unless the key still has this version: `last`, which the client read or wrote
+    /// last, or a write such as `w3`.
     pub if_version: Option<VersionPrecondition>,
-}
-
-/// Which version a key must still have.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(rename_all = "snake_case")]
-pub enum VersionPrecondition {
-    /// The one that the client read or wrote last.
-    Last,
 }
 
 /// A client reads a key.
@@ -235,7 +228,8 @@ pub struct DeleteStep {
     pub level: Option<ConsistencyLevelConfig>,
     /// The versions that the client has read before, as for a write. Default: `last`.
     pub context: Option<WriteContext>,
-    /// Under a primary: it is refused unless the key still has this version.
+    /// Under a primary: it is refused unless the key still has this version: `last`, which the client read or wrote
+    /// last, or a write such as `w3`.
     pub if_version: Option<VersionPrecondition>,
     /// Under a primary: it is refused if the key has a value.
     pub if_absent: Option<bool>,
