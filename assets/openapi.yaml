@@ -8,6 +8,14 @@ info:
   version: VERSION
   license: {name: MIT OR Apache-2.0, identifier: MIT OR Apache-2.0}
 
+# A server that only this machine reaches needs no code.
+security: [{}, {bearer: []}, {query: []}, {cookie: []}]
+components:
+  securitySchemes:
+    bearer: {type: http, scheme: bearer}
+    query: {type: apiKey, in: query, name: code}
+    cookie: {type: apiKey, in: cookie, name: code}
+
 x-shared:
   name: &name {type: string, minLength: 1, maxLength: 64}
   text: &text {schema: {type: string}}
@@ -19,10 +27,12 @@ x-shared:
       description: 'the replica holds versions that conflict: these are all of them'
       content: {application/json: {schema: {type: array}}}
     '304': &304 {description: the replica holds the version that `If-None-Match` names}
-    '400': &400 {description: 'the server does not understand the request, or cannot do it', content: *problem}
-    '401': &401 {description: 'the request comes from a network, without a code or with a wrong one', content: *problem}
+    '400': &400 {description: 'the server does not understand the request, or cannot do it; or it has no `Host`, or two', content: *problem}
+    '401': &401 {description: 'the request comes from a network, without a code or with a wrong one; `WWW-Authenticate` names the scheme', content: *problem}
     '403': &403
-      description: the request comes from a page of another site; or it has the code of the class, and only the teacher may do this
+      description: >-
+        the request comes from a page of another site, or names an unknown host; or it has the code of the class, and only the
+        teacher may do this
       content: *problem
     '404': &404 {description: 'nobody has written it, or the replica has not heard of it yet', content: *problem}
     '405': {description: 'the address takes another method: `Allow` names them'}

@@ -57,7 +57,10 @@ impl Line {
 
     /// Gives the status and the body.
     async fn ask(&mut self, method: &str, path: &str, body: &str) -> io::Result<(u16, String)> {
-        let request = format!("{method} {path} HTTP/1.1\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+        let request = format!(
+            "{method} {path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {}\r\n\r\n{body}",
+            body.len()
+        );
         self.0.write_all(request.as_bytes()).await?;
         let (mut status, mut length, mut line) = (0, 0, String::new());
         loop {
@@ -96,7 +99,7 @@ async fn keep_asking(address: String, asker: usize, counts: Rc<Counts>) -> io::R
 
 async fn listen(address: String, counts: Rc<Counts>) -> io::Result<()> {
     let mut stream = TcpStream::connect(&address).await?;
-    stream.write_all(b"GET /events HTTP/1.1\r\n\r\n").await?;
+    stream.write_all(b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n").await?;
     let mut buffer = vec![0; 1 << 16];
     loop {
         let read = stream.read(&mut buffer).await?;

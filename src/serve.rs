@@ -6,6 +6,7 @@
 //! server        every address with its handler; openapi describes them
 //!   connections   limits in time, number and size; peer_limits: for one IP address
 //!   access        codes, and the role that an address needs
+//!     origin        the host that a request names, and the site that it comes from
 //!   routes        GET, PUT, PATCH and DELETE of a key
 //!     resource      /users/{id}/profile, /kv/{key}: the key and the format of its value
 //!     context       the header with which a write says what it overwrites
@@ -31,6 +32,7 @@ mod history;
 mod metrics;
 mod news;
 mod openapi;
+mod origin;
 mod peer_limits;
 pub(crate) mod problem;
 pub(crate) mod resource;
@@ -40,4 +42,5 @@ pub(crate) mod service;
 
 pub use access::parse_join_code;
 pub use address::{listen, parse_address};
+pub use origin::parse_host_name;
 pub use server::run;

@@ -4,6 +4,8 @@
 mod journal;
 #[path = "support/runs.rs"]
 mod runs;
+#[path = "http/access.rs"]
+mod access;
 #[path = "http/conditions.rs"]
 mod conditions;
 #[path = "http/truth.rs"]
@@ -19,6 +21,9 @@ use std::{
 /// What the page calls the server.
 const TOLD: &str = "127.0.0.1:8080";
 
+/// The code of the class, as a header.
+const CLASS: &str = "Authorization: Bearer GREEN7";
+
 /// A server of its own, on a free port; it ends with the test. Time passes in it only for those who ask.
 struct Server {
     child: Child,
@@ -28,6 +33,15 @@ struct Server {
 impl Server {
     fn start(preset: &str) -> Self {
         Self::with_state(&[preset], None)
+    }
+
+    /// A server that asks for codes, as in a network. The class has [`CLASS`].
+    fn start_for_class() -> Self {
+        Self::start_with(&["user-profile", "0.0.0.0", "--host=127.0.0.1", "--code=GREEN7"])
+    }
+
+    fn start_with(arguments: &[&str]) -> Self {
+        Self::with_state(arguments, None)
     }
 
     /// Without a folder for its state it keeps no journal.
@@ -40,10 +54,13 @@ impl Server {
             .stdout(Stdio::piped())
             .spawn()
             .expect("the program");
+        let mut output = BufReader::new(child.stdout.take().expect("a pipe"));
         let mut line = String::new();
-        BufReader::new(child.stdout.take().expect("a pipe")).read_line(&mut line).expect("a line");
-        let address = line.trim().rsplit_once("http://").expect("an address").1.to_owned();
-        Self { child, address }
+        output.read_line(&mut line).expect("a line");
+        // The server prints more lines.
+        child.stdout = Some(output.into_inner());
+        let link = line.trim().rsplit_once("http://").expect("an address").1;
+        Self { child, address: link.split('/').next().unwrap_or_default().to_owned() }
     }
 
     /// The status of the answer, and its body.

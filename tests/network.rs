@@ -150,7 +150,7 @@ fn who_asks_or_connects_too_much_is_told_and_others_are_answered() {
     // One answer after the other, until there is one of another kind.
     let mut answers = BufReader::new(connect(ADDRESS));
     let mut next = || {
-        answers.get_mut().write_all(b"GET /favicon.ico HTTP/1.1\r\n\r\n").expect("sent");
+        answers.get_mut().write_all(b"GET /favicon.ico HTTP/1.1\r\nHost: localhost\r\n\r\n").expect("sent");
         let mut head = String::new();
         while !head.ends_with("\r\n\r\n") {
             assert!(answers.read_line(&mut head).expect("a line") > 0, "{head}");

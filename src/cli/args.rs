@@ -45,6 +45,9 @@ pub(super) struct ServeArgs {
     /// The code that lets a class take part, where it is open to a network [default: another one each time]
     #[arg(long, value_name = "WORD", value_parser = crate::serve::parse_join_code)]
     pub(super) code: Option<String>,
+    /// A name under which others reach the server, as in a container; may be given several times
+    #[arg(long, value_name = "NAME", value_parser = crate::serve::parse_host_name)]
+    pub(super) host: Vec<String>,
     /// Let time pass only while a request waits for its answer, and then at once: the same requests have
     /// the same answers
     #[arg(long)]
@@ -103,6 +106,10 @@ pub(super) struct PresentationArgs {
     /// The code that lets a class take part, with --serve=lan [default: another one each time]
     #[arg(long, requires = "serve", value_name = "WORD", value_parser = crate::serve::parse_join_code)]
     pub(super) code: Option<String>,
+
+    /// A name under which others reach the server, as in a container; may be given several times
+    #[arg(long, requires = "serve", value_name = "NAME", value_parser = crate::serve::parse_host_name)]
+    pub(super) host: Vec<String>,
 
     #[command(flatten)]
     pub(super) page: PageArgs,

@@ -89,7 +89,8 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut Co
     // Reads a preset on standard input before the screen takes the terminal.
     let Some(scenario) = load(preset, out) else { return EXIT_REFUSED };
     let seed = seed.unwrap_or(scenario.seed);
-    let served = match args.serve.map(|address| serve::listen(address, args.code.as_deref())).transpose() {
+    let listen = |address| serve::listen(address, args.code.as_deref(), &args.host);
+    let served = match args.serve.map(listen).transpose() {
         Ok(served) => served.map(|(listener, served)| (listener, Arc::new(served))),
         Err(why) => return out.refuse(&why),
     };

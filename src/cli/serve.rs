@@ -37,7 +37,7 @@ pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> u8 {
     let earlier: Option<ServerState> = resumed.as_ref().and_then(|(run, _)| run.state(StatePart::Server));
     let address = args.address.or(earlier.as_ref().map(|earlier| earlier.address));
     let listening = address.map_or_else(|| serve::parse_address(""), Ok);
-    let (listener, mut server) = match listening.and_then(|at| serve::listen(at, args.code.as_deref())) {
+    let (listener, mut server) = match listening.and_then(|at| serve::listen(at, args.code.as_deref(), &args.host)) {
         Ok(served) => served,
         Err(why) => return out.refuse(&why),
     };

@@ -1,13 +1,11 @@
 //! The addresses and access codes of the server. They are no part of the simulation.
 
-use std::net::SocketAddr;
-
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerInfo {
-    /// At least one, and never 0.0.0.0. The address that phones most likely reach comes first.
-    pub addresses: Vec<SocketAddr>,
+    /// As `host:port`. At least one, and never 0.0.0.0. The address that phones most likely reach comes first.
+    pub addresses: Vec<String>,
     /// `None` if only this machine can connect. Then every request may do everything.
     pub codes: Option<AccessCodes>,
     pub clock: ClockMode,

@@ -1,17 +1,18 @@
 //! Who may ask what: anybody, a student or the teacher. An address that is not listed here is for the teacher only.
 
-use std::{net::IpAddr, sync::Arc};
+use std::sync::Arc;
 
 use axum::{
     Extension,
     extract::{Request, State},
-    http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header, uri::Authority},
+    http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header, request::Parts},
     middleware::Next,
-    response::{IntoResponse as _, Response},
+    response::{IntoResponse, Response},
 };
 
 use super::{
     answer::{STALE, STALE_FOR},
+    origin::check_origin,
     peer_limits::{GUESS_COOLDOWN_SECS, MAX_REQUESTS, PeerLimits},
     problem::HttpError,
 };
@@ -34,7 +35,7 @@ pub(super) enum AccessRole {
 /// The page for phones needs these before it has a code.
 const PUBLIC_PATHS: [&str; 2] = ["/", "/favicon.ico"];
 /// None of these may tell which replica is stale.
-const STUDENT_PATHS: [&str; 5] = ["/users/", "/kv/", "/join", "/class", "/vote"];
+const STUDENT_PATHS: [&str; 6] = ["/users/", "/kv/", "/join", "/class", "/vote", "/openapi.json"];
 
 /// The code's name in a cookie and in a query.
 const CODE: &str = "code";
@@ -71,16 +72,17 @@ fn random_code(length: usize) -> Result<String, getrandom::Error> {
 pub(super) async fn authorize(
     State(server): State<Arc<ServerInfo>>,
     Extension(peer): Extension<Arc<PeerLimits>>,
-    mut request: Request,
+    request: Request,
     next: Next,
 ) -> Response {
-    let query_code = take_code(request.uri_mut());
+    let (mut request, body) = request.into_parts();
+    let query_code = take_code(&mut request.uri);
     let role = match check_request(&server, &peer, query_code.as_deref(), &request) {
         Ok(role) => role,
         Err(refusal) => return refusal,
     };
-    request.extensions_mut().insert(role);
-    let mut response = next.run(request).await;
+    request.extensions.insert(role);
+    let mut response = next.run(Request::from_parts(request, body)).await;
     if role == AccessRole::Student {
         // The class is to find out by itself.
         for name in [STALE, STALE_FOR] {
@@ -103,20 +105,16 @@ fn check_request(
     server: &ServerInfo,
     peer: &PeerLimits,
     query_code: Option<&str>,
-    request: &Request,
+    request: &Parts,
 ) -> Result<AccessRole, Response> {
     if peer.exceeds_rate_limit() {
         let detail = format!("More than {MAX_REQUESTS} requests came from your address within a second.");
         return Err(too_many_requests(1, detail));
     }
-    if !is_same_origin(request.headers(), server) {
-        let detail = "That comes from another site, and only its own pages may ask this one.";
-        let advice = "Use the address that laggard printed, from a shell or a program.";
-        return Err(HttpError::new(StatusCode::FORBIDDEN, detail, advice).into_response());
-    }
+    check_origin(request, server).map_err(IntoResponse::into_response)?;
     let mut role = AccessRole::Teacher;
     if let Some(codes) = &server.codes {
-        let sent_codes = request_codes(query_code, request.headers());
+        let sent_codes = request_codes(query_code, &request.headers);
         if !sent_codes.is_empty() && peer.is_locked_out() {
             let detail = "Too many wrong codes came from your address.".to_owned();
             return Err(too_many_requests(GUESS_COOLDOWN_SECS, detail));
@@ -126,7 +124,7 @@ fn check_request(
             peer.record_wrong_code(&sent_codes.join(" "));
         }
     }
-    let required = required_role(request.method(), request.uri().path());
+    let required = required_role(&request.method, request.uri.path());
     if role < required { Err(access_denied(role).into_response()) } else { Ok(role) }
 }
 
@@ -177,8 +175,10 @@ fn access_denied(role: AccessRole) -> HttpError {
 
 /// The codes in the query, in a header and in a cookie.
 fn request_codes<'a>(query_code: Option<&'a str>, headers: &'a HeaderMap) -> Vec<&'a str> {
+    let credentials =
+        headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok()?.split_once(' '));
     let bearer =
-        headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok()?.strip_prefix("Bearer "));
+        credentials.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer")).map(|(_, code)| code.trim());
     let all = [query_code, bearer, cookie(headers, CODE)].into_iter().flatten();
     all.filter(|code| (1..=MAX_CODE_LENGTH).contains(&code.len())).collect()
 }
@@ -206,71 +206,17 @@ fn pair_value<'a>(mut pairs: impl Iterator<Item = &'a str>, name: &str) -> Optio
     pairs.find_map(|pair| pair.trim().strip_prefix(name)?.strip_prefix('='))
 }
 
-/// False for a request from a page of another site, which a browser would let write here. Such a page has another origin. If the
-/// site's domain resolves to this machine (DNS rebinding), the host is still that domain; so only IP addresses and `localhost`
-/// are accepted.
-fn is_same_origin(headers: &HeaderMap, server: &ServerInfo) -> bool {
-    let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
-    let host = text(header::HOST).and_then(|host| host.parse::<Authority>().ok());
-    let Some(host) = host else { return !headers.contains_key(header::HOST) };
-    let name = host.host().trim_matches(['[', ']']);
-    let is_ours = |ip: IpAddr| ip.is_loopback() || server.codes.is_some();
-    let is_known = name == "localhost" || name.parse::<IpAddr>().is_ok_and(is_ours);
-    let is_own = text(header::ORIGIN).map(|origin| origin.strip_prefix("http://") == Some(host.as_str()));
-    is_known && is_own.unwrap_or(!headers.contains_key(header::ORIGIN))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::ClockMode;
-
-    fn open() -> ServerInfo {
-        let codes = Some(AccessCodes { join: "K7QM".into(), admin: "WXRTCDFGHJKM".into() });
-        ServerInfo {
-            addresses: vec!["192.168.1.5:8080".parse().expect("an address")],
-            codes,
-            clock: ClockMode::WallClock,
-        }
-    }
-
-    fn closed() -> ServerInfo {
-        ServerInfo { codes: None, ..open() }
-    }
 
     fn headers(pairs: &[(header::HeaderName, &str)]) -> HeaderMap {
         pairs.iter().map(|(name, text)| (name.clone(), text.parse().expect("a header"))).collect()
     }
 
     #[test]
-    fn other_sites_are_kept_out() {
-        let is_allowed = |served: &ServerInfo, host: &str, origin: Option<&str>| {
-            let origin = origin.map(|origin| (header::ORIGIN, origin));
-            is_same_origin(
-                &headers(&[Some((header::HOST, host)), origin].into_iter().flatten().collect::<Vec<_>>()),
-                served,
-            )
-        };
-        for host in ["127.0.0.1:8080", "localhost:8080", "[::1]:8080"] {
-            assert!(is_allowed(&closed(), host, None) && is_allowed(&open(), host, None), "{host}");
-        }
-        for served in [closed(), open()] {
-            assert!(is_allowed(&served, "127.0.0.1:8080", Some("http://127.0.0.1:8080")));
-            assert!(!is_allowed(&served, "127.0.0.1:8080", Some("https://example.org")));
-            assert!(!is_allowed(&served, "127.0.0.1:8080", Some("null")));
-            assert!(!is_allowed(&served, "example.org:8080", None));
-            assert!(
-                !is_allowed(&served, "example.org:8080", Some("http://example.org:8080")),
-                "a name that leads here"
-            );
-        }
-        assert!(is_allowed(&open(), "192.168.1.5:8080", Some("http://192.168.1.5:8080")));
-        assert!(!is_allowed(&closed(), "192.168.1.5:8080", None));
-    }
-
-    #[test]
     fn each_code_gives_its_right_wherever_it_stands() {
-        let codes = open().codes.expect("codes");
+        let codes = AccessCodes { join: "K7QM".into(), admin: "WXRTCDFGHJKM".into() };
         let gives =
             |code: Option<&str>, headers: &HeaderMap| best_role(&codes, &request_codes(code, headers));
         for (code, means) in [

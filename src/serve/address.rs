@@ -30,7 +30,12 @@ pub fn parse_address(text: &str) -> Result<SocketAddr, String> {
 }
 
 /// Opens the port. A server that other machines reach gets access codes, one of them `join_code` if it is given.
-pub fn listen(address: SocketAddr, join_code: Option<&str>) -> Result<(TcpListener, ServerInfo), String> {
+/// `hosts` are further names of the server, which come before its IP addresses.
+pub fn listen(
+    address: SocketAddr,
+    join_code: Option<&str>,
+    hosts: &[String],
+) -> Result<(TcpListener, ServerInfo), String> {
     let ip = address.ip();
     let is_open = !ip.is_loopback();
     if join_code.is_some() && !is_open {
@@ -40,8 +45,8 @@ pub fn listen(address: SocketAddr, join_code: Option<&str>) -> Result<(TcpListen
         ));
     }
     let addresses = if ip.is_unspecified() { reachable_addresses(ip) } else { vec![ip] };
-    if addresses.is_empty() {
-        let help = "join one, or name the address that others know";
+    if addresses.is_empty() && hosts.is_empty() {
+        let help = "join one, or name the address that others know: --host NAME";
         return Err(format!("error: no other machine reaches this one: it is in no network\nhelp: {help}"));
     }
     let default = SocketAddr::new(ip, DEFAULT_PORT);
@@ -50,10 +55,17 @@ pub fn listen(address: SocketAddr, join_code: Option<&str>) -> Result<(TcpListen
     let (bound_to, listener) = bound.map_err(|error| {
         format!("error: the server cannot listen at {address}: {error}\nhelp: {}", help(&error))
     })?;
-    let addresses = addresses.into_iter().map(|ip| SocketAddr::new(ip, bound_to.port())).collect();
+    let addresses = addresses.into_iter().map(|ip| SocketAddr::new(ip, bound_to.port()).to_string());
+    let addresses = hosts.iter().map(|host| with_port(host, bound_to.port())).chain(addresses).collect();
     let codes = is_open.then(|| generate_codes(join_code)).transpose();
     let codes = codes.map_err(|error| format!("error: no code: {error}"))?;
     Ok((listener, ServerInfo { addresses, codes, clock: ClockMode::WallClock }))
+}
+
+/// A host keeps a port of its own: a container's port may have another number outside.
+fn with_port(host: &str, port: u16) -> String {
+    let has_port = host.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+    if has_port { host.to_owned() } else { format!("{host}:{port}") }
 }
 
 fn help(error: &io::Error) -> String {
@@ -125,16 +137,16 @@ mod tests {
 
     #[test]
     fn this_machine_alone_needs_no_code_and_gets_the_port_that_is_free() {
-        let (_listener, served) = listen(parse_address("").expect("an address"), None).expect("a free port");
+        let (_listener, served) =
+            listen(parse_address("").expect("an address"), None, &[]).expect("a free port");
         assert_eq!((served.addresses.len(), served.codes), (1, None));
-        assert!(served.addresses[0].port() > 0);
-        let taken = listen(served.addresses[0], None).expect_err("taken");
+        let address: SocketAddr = served.addresses[0].parse().expect("an address");
+        assert!(address.port() > 0);
+        let taken = listen(address, None, &[]).expect_err("taken");
         assert!(taken.contains("help: another port"), "{taken}");
         // TEST-NET-1: nobody has it.
-        assert!(
-            listen(served.addresses[0], Some("GREEN7")).expect_err("nobody needs it").contains("--serve=lan")
-        );
-        let absent = listen(parse_address("192.0.2.1").expect("an address"), None).expect_err("absent");
+        assert!(listen(address, Some("GREEN7"), &[]).expect_err("nobody needs it").contains("--serve=lan"));
+        let absent = listen(parse_address("192.0.2.1").expect("an address"), None, &[]).expect_err("absent");
         assert!(absent.contains("does not have that address"), "{absent}");
     }
 }

@@ -62,6 +62,10 @@ impl IntoResponse for HttpError {
         let mut response = (status, format!("{body}\n")).into_response();
         let content_type = HeaderValue::from_static("application/problem+json");
         response.headers_mut().insert(header::CONTENT_TYPE, content_type);
+        if status == StatusCode::UNAUTHORIZED {
+            let scheme = HeaderValue::from_static("Bearer realm=\"laggard\"");
+            response.headers_mut().insert(header::WWW_AUTHENTICATE, scheme);
+        }
         if is_temporary {
             response.headers_mut().insert(header::RETRY_AFTER, HeaderValue::from_static("1"));
         }

@@ -21,7 +21,11 @@ pub fn parse_join_code(code: &str) -> Result<String, String> {
     Ok(code.to_owned())
 }
 
-pub fn listen(_: SocketAddr, _: Option<&str>) -> Result<(TcpListener, ServerInfo), String> {
+pub fn parse_host_name(name: &str) -> Result<String, String> {
+    Ok(name.to_owned())
+}
+
+pub fn listen(_: SocketAddr, _: Option<&str>, _: &[String]) -> Result<(TcpListener, ServerInfo), String> {
     Err(format!("error: {}", Refusal::NeedsNativeProgram("HTTP, and a class by phone")))
 }
 

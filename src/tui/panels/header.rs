@@ -81,7 +81,7 @@ fn header_fields(paint: &Painter<'_>, ui: &Ui, snapshot: &Snapshot, width: u16) 
     let has_others = snapshot.view.active_clients().nth(1).is_some();
     let is_wide = width >= FULL_HEADER_WIDTH;
     let server = ui.options.server.as_ref().filter(|_| is_wide);
-    let address = server.map(|server| server.addresses[ui.views.join.address % server.addresses.len()]);
+    let address = server.map(|server| &server.addresses[ui.views.join.address % server.addresses.len()]);
     let fields = [
         ((ui.options.remote == Toggle::On).then(|| "REMOTE".to_owned()), ColourRole::Title),
         (Some(key), ColourRole::Text),
@@ -89,7 +89,7 @@ fn header_fields(paint: &Painter<'_>, ui: &Ui, snapshot: &Snapshot, width: u16) 
         (Some(levels), ColourRole::Text),
         ((latency != 100).then(|| format!("latency ×{}", ratio(latency))), ColourRole::Text),
         (client.filter(|_| !has_others && is_wide), ColourRole::Text),
-        (address.map(|address| address.to_string()), ColourRole::Text),
+        (address.cloned(), ColourRole::Text),
         (is_wide.then(|| format!("seed {}", snapshot.seed.0)), ColourRole::Dim),
     ];
     fields.into_iter().filter_map(|(text, role)| Some((text?, role))).collect()

@@ -111,7 +111,7 @@ fn draw_wrapped(paint: &mut Painter<'_>, rows: &mut RemainingArea, text: &str, r
 
 /// The address and the code for phones without a camera, as large as possible.
 fn draw_address(paint: &mut Painter<'_>, rows: &mut RemainingArea, served: &ServerInfo, ui: &Ui) {
-    let address = served.addresses[ui.views.join.address % served.addresses.len()].to_string();
+    let address = served.addresses[ui.views.join.address % served.addresses.len()].clone();
     let code = served.codes.as_ref().map(|codes| format!("CODE {}", codes.join));
     let room = rows.0.height.saturating_sub(MIN_ROWS_BELOW);
     let style = bold(paint.style(ColourRole::Text));

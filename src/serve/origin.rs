@@ -1,0 +1,122 @@
+//! Refuses requests for another host, and requests that a page of another site makes a browser send.
+
+use std::net::IpAddr;
+
+use axum::http::{HeaderMap, HeaderName, Method, StatusCode, Uri, header, request::Parts, uri::Authority};
+
+use super::problem::{HttpError, HttpResult};
+use crate::lab::ServerInfo;
+
+const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
+const FETCH_DESTINATION: HeaderName = HeaderName::from_static("sec-fetch-dest");
+
+/// A link on another site may open these: none of them runs an operation or takes a place.
+const LINKABLE_PATHS: [&str; 3] = ["/", "/notes", "/openapi.json"];
+
+pub(super) fn check_origin(request: &Parts, server: &ServerInfo) -> HttpResult<()> {
+    let host = parse_host(&request.headers).ok_or_else(|| {
+        let advice = "Send the address that laggard printed, once: Host: 127.0.0.1:8080.";
+        HttpError::bad_request("A request needs exactly one valid Host header.", advice)
+    })?;
+    if !is_own_host(&host, server) {
+        let advice = "Use the address that laggard printed, or start laggard with --host NAME.";
+        return Err(HttpError::new(StatusCode::FORBIDDEN, "This server does not have that name.", advice));
+    }
+    if is_cross_site(&request.headers, &host) && !opens_link(request) {
+        let detail = "That comes from another site, and only its own pages may ask this one.";
+        let advice = "Use the address that laggard printed, from a shell or a program.";
+        return Err(HttpError::new(StatusCode::FORBIDDEN, detail, advice));
+    }
+    Ok(())
+}
+
+/// Checks a name for `--host`, with or without a port, and puts it into small letters.
+pub fn parse_host_name(text: &str) -> Result<String, String> {
+    let example =
+        "a host is a name or an address, with a port if clients use another one: laggard, lab.local:9000";
+    parse_authority(text).map(|host| host.as_str().to_ascii_lowercase()).ok_or_else(|| example.to_owned())
+}
+
+fn parse_host(headers: &HeaderMap) -> Option<Authority> {
+    let mut lines = headers.get_all(header::HOST).iter();
+    let only = lines.next().filter(|_| lines.next().is_none())?;
+    parse_authority(only.to_str().ok()?)
+}
+
+/// A host and perhaps a port, without a user.
+fn parse_authority(text: &str) -> Option<Authority> {
+    let authority = text.parse::<Authority>().ok()?;
+    let is_plain = authority.port_u16().is_some() || authority.host() == text;
+    (is_plain && !text.contains('@') && !authority.host().is_empty()).then_some(authority)
+}
+
+/// Another site may let its domain resolve to this machine (DNS rebinding). So only IP addresses, `localhost` and the names of
+/// `--host` are accepted.
+fn is_own_host(host: &Authority, server: &ServerInfo) -> bool {
+    let name = host.host();
+    let mut own = server.addresses.iter().filter_map(|address| parse_authority(address));
+    let ip = name.trim_matches(['[', ']']).parse::<IpAddr>();
+    ip.is_ok_and(|ip| ip.is_loopback() || server.codes.is_some())
+        || name.eq_ignore_ascii_case("localhost")
+        || own.any(|own| own.host().eq_ignore_ascii_case(name))
+}
+
+/// A browser sends `Origin` with a write, but not with the GET of an image or a link. It sends `Sec-Fetch-Site` only to this
+/// machine and over HTTPS; elsewhere `Referer` remains.
+fn is_cross_site(headers: &HeaderMap, host: &Authority) -> bool {
+    let names_other_site = |name| {
+        headers.get(name).is_some_and(|url| {
+            let url = Uri::try_from(url.as_bytes()).ok();
+            url.as_ref().and_then(Uri::authority) != Some(host)
+        })
+    };
+    names_other_site(header::ORIGIN)
+        || match headers.get(FETCH_SITE) {
+            Some(site) => site != "same-origin" && site != "none",
+            None => names_other_site(header::REFERER),
+        }
+}
+
+fn opens_link(request: &Parts) -> bool {
+    request.method == Method::GET
+        && LINKABLE_PATHS.contains(&request.uri.path())
+        && request.headers.get(FETCH_DESTINATION).is_none_or(|destination| destination == "document")
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::{http::Request, response::IntoResponse as _};
+
+    use super::*;
+    use crate::lab::{AccessCodes, ClockMode};
+
+    #[test]
+    fn other_sites_and_other_hosts_are_kept_out() {
+        let addresses = vec!["lab:80".into(), "127.0.0.1:8080".into()];
+        let closed = ServerInfo { addresses, codes: None, clock: ClockMode::WallClock };
+        let codes = Some(AccessCodes { join: "K7QM".into(), admin: "WXRTCDFGHJKM".into() });
+        let open = ServerInfo { codes, ..closed.clone() };
+        for (host, origin, statuses) in [
+            ("127.0.0.1:8080", None, [200, 200]),
+            ("LocalHost:8080", None, [200, 200]),
+            ("[::1]:8080", None, [200, 200]),
+            ("Lab:9000", Some("https://lab:9000"), [200, 200]),
+            ("127.0.0.1:8080", Some("http://127.0.0.1:8080"), [200, 200]),
+            ("127.0.0.1:8080", Some("http://127.0.0.1:9000"), [403, 403]),
+            ("127.0.0.1:8080", Some("https://example.org"), [403, 403]),
+            ("127.0.0.1:8080", Some("null"), [403, 403]),
+            ("example.org:8080", None, [403, 403]),
+            ("example.org:8080", Some("http://example.org:8080"), [403, 403]),
+            ("192.168.1.5:8080", Some("http://192.168.1.5:8080"), [403, 200]),
+            ("example.org@127.0.0.1:8080", None, [400, 400]),
+            ("127.0.0.1:x", None, [400, 400]),
+            ("", None, [400, 400]),
+        ] {
+            let request = Request::get("/kv/x").header(header::HOST, host);
+            let request = origin.into_iter().fold(request, |request, it| request.header(header::ORIGIN, it));
+            let (request, ()) = request.body(()).expect("a request").into_parts();
+            let status = |server| check_origin(&request, server).into_response().status().as_u16();
+            assert_eq!([&closed, &open].map(status), statuses, "{host} {origin:?}");
+        }
+    }
+}
