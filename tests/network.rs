@@ -127,21 +127,6 @@ fn who_comes_from_the_network_brings_a_code() {
 }
 
 #[test]
-fn who_guesses_is_not_answered_any_more_and_others_are() {
-    if !is_inside("who_guesses_is_not_answered_any_more_and_others_are") {
-        return;
-    }
-    let server = Server::start();
-    let value = |ip: &str, code: &str| ask(ip, &format!("GET /kv/user123.profile?code={code}"), "");
-    let refused =
-        (0..1_000).map(|guess| value(ADDRESS, &guess.to_string())).find(|answer| status(answer) != "401");
-    let refused = refused.expect("a thousand guesses are too many");
-    assert!(status(&refused) == "429" && refused.contains("\r\nretry-after: "), "{refused}");
-    assert_eq!(status(&value(ADDRESS, &server.join)), "429", "nor is it told which one was right");
-    assert_eq!(status(&value("127.0.0.1", &server.join)), "200");
-}
-
-#[test]
 fn who_asks_or_connects_too_much_is_told_and_others_are_answered() {
     if !is_inside("who_asks_or_connects_too_much_is_told_and_others_are_answered") {
         return;

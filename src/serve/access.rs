@@ -13,11 +13,12 @@ use axum::{
 use super::{
     answer::{STALE, STALE_FOR},
     origin::check_origin,
-    peer_limits::{GUESS_COOLDOWN_SECS, MAX_REQUESTS, PeerLimits},
+    peer_limits::{GUESS_DELAY, MAX_REQUESTS, PeerLimits, SenderKind, TooManyGuesses},
     problem::HttpError,
 };
 use crate::{
     check::pluralize,
+    classroom::participants::Classroom,
     lab::{AccessCodes, ServerInfo},
 };
 
@@ -32,6 +33,15 @@ pub(super) enum AccessRole {
     Teacher,
 }
 
+/// The state of [`authorize`].
+#[derive(Debug)]
+pub(super) struct AccessControl {
+    pub(super) server: Arc<ServerInfo>,
+    pub(super) class: Arc<Classroom>,
+    /// A secret for every sender of a right code. It gives no role, but its owner never waits behind guessers.
+    pub(super) pass: String,
+}
+
 /// The page for phones needs these before it has a code.
 const PUBLIC_PATHS: [&str; 2] = ["/", "/favicon.ico"];
 /// None of these may tell which replica is stale.
@@ -39,6 +49,9 @@ const STUDENT_PATHS: [&str; 6] = ["/users/", "/kv/", "/join", "/class", "/vote",
 
 /// The code's name in a cookie and in a query.
 const CODE: &str = "code";
+const PASS_COOKIE: &str = "laggard-pass";
+/// The cookie that identifies a participant. Scripts cannot read it.
+pub(crate) const TOKEN_COOKIE: &str = "laggard";
 /// Longer texts are no codes and do not count as guesses.
 const MAX_CODE_LENGTH: usize = 32;
 
@@ -68,19 +81,31 @@ fn random_code(length: usize) -> Result<String, getrandom::Error> {
     (0..length).map(letter).collect()
 }
 
+/// 128 random bits in hexadecimal.
+pub(crate) fn random_token() -> Result<String, HttpError> {
+    let random = || {
+        getrandom::u64().map_err(|_| {
+            let detail = "This machine gives no random numbers, so the server cannot tell phones apart.";
+            HttpError::temporary(detail, "Ask again.")
+        })
+    };
+    Ok(format!("{:016x}{:016x}", random()?, random()?))
+}
+
 /// Finds the role of a request and refuses it if the address needs a higher one.
 pub(super) async fn authorize(
-    State(server): State<Arc<ServerInfo>>,
+    State(control): State<Arc<AccessControl>>,
     Extension(peer): Extension<Arc<PeerLimits>>,
     request: Request,
     next: Next,
 ) -> Response {
     let (mut request, body) = request.into_parts();
     let query_code = take_code(&mut request.uri);
-    let role = match check_request(&server, &peer, query_code.as_deref(), &request) {
+    let role = match control.check_request(&peer, query_code.as_deref(), &request).await {
         Ok(role) => role,
         Err(refusal) => return refusal,
     };
+    let has_pass = control.has_pass(&request.headers);
     request.extensions.insert(role);
     let mut response = next.run(Request::from_parts(request, body)).await;
     if role == AccessRole::Student {
@@ -89,47 +114,59 @@ pub(super) async fn authorize(
             response.headers_mut().remove(name);
         }
     }
-    // A browser that has opened the URL of the QR code sends the code as a cookie from now on.
-    if let (Some(code), Some(codes)) = (query_code, &server.codes)
-        && role > AccessRole::Anonymous
-        && role_of_code(codes, &code) == role
-        && let Ok(cookie) =
-            HeaderValue::from_str(&format!("{CODE}={code}; Path=/; HttpOnly; SameSite=Strict"))
-    {
-        response.headers_mut().append(header::SET_COOKIE, cookie);
+    if let Some(codes) = control.server.codes.as_ref().filter(|_| role > AccessRole::Anonymous) {
+        // A browser that has opened the URL of the QR code sends the code as a cookie from now on.
+        if let Some(code) = query_code.filter(|code| role_of_code(codes, code) == role) {
+            set_cookie(&mut response, CODE, &code);
+        }
+        if !has_pass {
+            set_cookie(&mut response, PASS_COOKIE, &control.pass);
+        }
     }
     response
 }
 
-fn check_request(
-    server: &ServerInfo,
-    peer: &PeerLimits,
-    query_code: Option<&str>,
-    request: &Parts,
-) -> Result<AccessRole, Response> {
-    if peer.exceeds_rate_limit() {
-        let detail = format!("More than {MAX_REQUESTS} requests came from your address within a second.");
-        return Err(too_many_requests(1, detail));
-    }
-    check_origin(request, server).map_err(IntoResponse::into_response)?;
-    let mut role = AccessRole::Teacher;
-    if let Some(codes) = &server.codes {
-        let sent_codes = request_codes(query_code, &request.headers);
-        if !sent_codes.is_empty() && peer.is_locked_out() {
-            let detail = "Too many wrong codes came from your address.".to_owned();
-            return Err(too_many_requests(GUESS_COOLDOWN_SECS, detail));
+impl AccessControl {
+    async fn check_request(
+        &self,
+        peer: &PeerLimits,
+        query_code: Option<&str>,
+        request: &Parts,
+    ) -> Result<AccessRole, Response> {
+        let (codes, headers) = (self.server.codes.as_ref(), &request.headers);
+        let sent_codes = request_codes(query_code, headers);
+        let role = codes.map_or(AccessRole::Teacher, |codes| best_role(codes, &sent_codes));
+        let is_admitted = role == AccessRole::Teacher || self.has_pass(headers);
+        let sender = if is_admitted { SenderKind::Admitted } else { SenderKind::Stranger };
+        let participant = || Some(self.class.state().by_token(cookie(headers, TOKEN_COOKIE)?)?.number);
+        if peer.exceeds_rate_limit(sender, participant) {
+            let detail = format!("More than {MAX_REQUESTS} requests came from your address within a second.");
+            return Err(too_many_requests(1, &detail));
         }
-        role = best_role(codes, &sent_codes);
-        if role == AccessRole::Anonymous && !sent_codes.is_empty() {
-            peer.record_wrong_code(&sent_codes.join(" "));
+        check_origin(request, &self.server).map_err(IntoResponse::into_response)?;
+        if let Some(codes) = codes.filter(|_| !is_admitted) {
+            let checked = peer.wait_for_code_check(&sent_codes, &codes.join).await;
+            checked.map_err(|TooManyGuesses| {
+                too_many_requests(GUESS_DELAY.as_secs(), "Too many wrong codes came from your address.")
+            })?;
         }
+        let required = required_role(&request.method, request.uri.path());
+        if role < required { Err(access_denied(role).into_response()) } else { Ok(role) }
     }
-    let required = required_role(&request.method, request.uri.path());
-    if role < required { Err(access_denied(role).into_response()) } else { Ok(role) }
+
+    fn has_pass(&self, headers: &HeaderMap) -> bool {
+        cookie(headers, PASS_COOKIE) == Some(&self.pass)
+    }
 }
 
-fn too_many_requests(seconds: u32, detail: String) -> Response {
-    let advice = format!("Ask again in {}.", pluralize(u64::from(seconds), "second"));
+fn set_cookie(response: &mut Response, name: &str, value: &str) {
+    if let Ok(cookie) = HeaderValue::from_str(&format!("{name}={value}; Path=/; HttpOnly; SameSite=Strict")) {
+        response.headers_mut().append(header::SET_COOKIE, cookie);
+    }
+}
+
+fn too_many_requests(seconds: u64, detail: &str) -> Response {
+    let advice = format!("Ask again in {}.", pluralize(seconds, "second"));
     let problem = HttpError::new(StatusCode::TOO_MANY_REQUESTS, detail, advice);
     ([(header::RETRY_AFTER, seconds.to_string())], problem).into_response()
 }

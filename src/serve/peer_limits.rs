@@ -1,44 +1,77 @@
-//! Limits for each IP address: connections, requests per second, and wrong codes.
+//! Limits for each IP address: connections, requests per second, and wrong codes. A whole class may share one address, so a
+//! sender who exceeds a limit must not shut out its neighbours.
 
 use std::{
+    collections::{BTreeMap, BTreeSet},
     net::IpAddr,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
 };
 
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::{
+    sync::{OwnedSemaphorePermit, Semaphore},
+    time::sleep,
+};
 
 /// A browser has a few, and many phones may share one address.
 const MAX_CONNECTIONS: usize = 256;
 /// Per second. A whole class behind one address needs fewer.
 pub(super) const MAX_REQUESTS: u32 = 200;
+/// Per second: a participant may send this many, however many its neighbours send.
+const RESERVED_REQUESTS: u32 = 5;
 /// Each wrong code adds this to the time until an address has none left.
-pub(super) const GUESS_COOLDOWN_SECS: u32 = 10;
-/// After this many wrong codes an address must wait.
+const GUESS_COOLDOWN_SECS: u32 = 10;
+/// After this many wrong codes each further one delays the next check.
 const MAX_GUESSES: u32 = 20;
+pub(super) const GUESS_DELAY: Duration = Duration::from_secs(2);
+/// Requests that wait for the check of their code. They must leave connections for the others.
+const MAX_WAITING: usize = 100;
+const MAX_REMEMBERED_CODES: usize = 1_000;
 
 #[derive(Debug)]
 pub(super) struct PeerLimits {
+    pub(super) ip: IpAddr,
     connections: Arc<Semaphore>,
     usage: Mutex<PeerUsage>,
-    /// Programs on this machine may send as many requests as it can answer.
-    is_local: bool,
+    /// The server checks the codes of one address in turn, in the order of their arrival.
+    code_check: Arc<tokio::sync::Mutex<()>>,
+    waiting: Semaphore,
 }
+
+/// Each kind has [`MAX_REQUESTS`] of its own.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum SenderKind {
+    /// It may be guessing.
+    Stranger,
+    /// It has a secret that nobody can guess: the pass or the admin code.
+    Admitted,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct TooManyGuesses;
 
 #[derive(Debug, Default)]
 struct PeerUsage {
-    /// In this second.
-    requests: u32,
+    /// In this second, by [`SenderKind`].
+    requests: [u32; 2],
+    /// In this second, by the number of a participant: its requests above the limit of the address.
+    reserved_requests: BTreeMap<u32, u32>,
     /// Seconds until all wrong codes are forgotten.
     guess_cooldown: u32,
-    /// A phone that repeats yesterday's code counts as one guess.
-    last_code: String,
+    /// Phones that repeat yesterday's code make one guess in all.
+    wrong_codes: BTreeSet<String>,
 }
 
 impl PeerLimits {
     pub(super) fn new(ip: IpAddr) -> Self {
-        let is_local = ip.is_loopback();
-        let max_connections = if is_local { Semaphore::MAX_PERMITS } else { MAX_CONNECTIONS };
-        Self { connections: Arc::new(Semaphore::new(max_connections)), usage: Mutex::default(), is_local }
+        let max_connections = if ip.is_loopback() { Semaphore::MAX_PERMITS } else { MAX_CONNECTIONS };
+        Self {
+            ip,
+            connections: Arc::new(Semaphore::new(max_connections)),
+            usage: Mutex::default(),
+            code_check: Arc::default(),
+            waiting: Semaphore::new(MAX_WAITING),
+        }
     }
 
     /// The permit for one connection, if the address has one left.
@@ -46,30 +79,69 @@ impl PeerLimits {
         Arc::clone(&self.connections).try_acquire_owned().ok()
     }
 
-    /// Counts a request. True if it is one too many.
-    pub(super) fn exceeds_rate_limit(&self) -> bool {
+    /// Counts a request. True if it is one too many. Programs on this machine may send as many as it can answer.
+    pub(super) fn exceeds_rate_limit(
+        &self,
+        sender: SenderKind,
+        participant: impl FnOnce() -> Option<u32>,
+    ) -> bool {
         let mut usage = self.usage();
-        usage.requests += 1;
-        !self.is_local && usage.requests > MAX_REQUESTS
-    }
-
-    /// True after too many wrong codes: the server does not check the next one.
-    pub(super) fn is_locked_out(&self) -> bool {
-        self.usage().guess_cooldown >= MAX_GUESSES * GUESS_COOLDOWN_SECS
-    }
-
-    pub(super) fn record_wrong_code(&self, code: &str) {
-        let mut usage = self.usage();
-        if usage.last_code != code {
-            usage.guess_cooldown += GUESS_COOLDOWN_SECS;
-            code.clone_into(&mut usage.last_code);
+        usage.requests[sender as usize] += 1;
+        if self.ip.is_loopback() || usage.requests[sender as usize] <= MAX_REQUESTS {
+            return false;
         }
+        participant().is_none_or(|number| {
+            let requests = usage.reserved_requests.entry(number).or_default();
+            *requests += 1;
+            *requests > RESERVED_REQUESTS
+        })
+    }
+
+    /// Waits until the server may tell a stranger whether one of its `codes` is right. A right code waits like a wrong one:
+    /// otherwise a guesser would need no answer.
+    pub(super) async fn wait_for_code_check(
+        &self,
+        codes: &[&str],
+        right: &str,
+    ) -> Result<(), TooManyGuesses> {
+        if codes.iter().all(|code| self.usage().wrong_codes.contains(*code)) {
+            return Ok(());
+        }
+        let _waiting = self.waiting.try_acquire().map_err(|_| TooManyGuesses)?;
+        let turn = Arc::clone(&self.code_check).lock_owned().await;
+        if !codes.iter().any(|code| code.eq_ignore_ascii_case(right)) {
+            let delay: Duration = codes.iter().map(|code| self.record_wrong_code(code)).sum();
+            if !delay.is_zero() {
+                // The delay outlasts a guesser who hangs up.
+                tokio::spawn(async move {
+                    sleep(delay).await;
+                    drop(turn);
+                });
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the time until the next check.
+    fn record_wrong_code(&self, code: &str) -> Duration {
+        let mut usage = self.usage();
+        if usage.wrong_codes.len() >= MAX_REMEMBERED_CODES {
+            usage.wrong_codes.clear();
+        }
+        if !usage.wrong_codes.insert(code.to_owned()) {
+            return Duration::ZERO;
+        }
+        let (cooldown, limit) =
+            (usage.guess_cooldown + GUESS_COOLDOWN_SECS, MAX_GUESSES * GUESS_COOLDOWN_SECS);
+        usage.guess_cooldown = cooldown.min(limit);
+        if cooldown > limit { GUESS_DELAY } else { Duration::ZERO }
     }
 
     /// Called once a second. False if there is nothing left to remember.
     pub(super) fn tick(&self) -> bool {
         let mut usage = self.usage();
-        usage.requests = 0;
+        usage.requests = [0; 2];
+        usage.reserved_requests.clear();
         usage.guess_cooldown = usage.guess_cooldown.saturating_sub(1);
         // Every open connection holds a permit, which points to the semaphore.
         usage.guess_cooldown > 0 || Arc::strong_count(&self.connections) > 1
@@ -84,37 +156,72 @@ impl PeerLimits {
 mod tests {
     use std::net::Ipv4Addr;
 
-    use super::*;
+    use futures_util::FutureExt as _;
+    use tokio::{task::yield_now, time::advance};
+
+    use super::{
+        SenderKind::{Admitted, Stranger},
+        *,
+    };
 
     const FAR: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 168, 1, 5));
+    const RIGHT: &str = "K7QM";
+
+    /// True if the code is checked without waiting. If not, its sender hangs up.
+    fn is_checked(peer: &PeerLimits, code: &str) -> bool {
+        tokio::task::unconstrained(peer.wait_for_code_check(&[code], RIGHT)).now_or_never() == Some(Ok(()))
+    }
+
+    fn after_too_many_guesses(ip: IpAddr) -> PeerLimits {
+        let peer = PeerLimits::new(ip);
+        assert!((0..=MAX_GUESSES).all(|code| is_checked(&peer, &code.to_string())));
+        peer
+    }
 
     #[test]
-    fn a_second_gives_back_what_was_asked_and_guesses_take_longer() {
+    fn a_flood_leaves_requests_for_the_neighbours_and_ends_with_its_second() {
         let peer = PeerLimits::new(FAR);
-        assert!((0..MAX_REQUESTS).all(|_| !peer.exceeds_rate_limit()) && peer.exceeds_rate_limit());
+        let allowed = |sender, participant: Option<u32>| {
+            (0..1_000)
+                .take_while(|_| !peer.exceeds_rate_limit(sender, || participant))
+                .last()
+                .map(|it| it + 1)
+        };
+        assert_eq!(allowed(Stranger, None), Some(MAX_REQUESTS));
+        assert_eq!(allowed(Admitted, Some(1)), Some(MAX_REQUESTS + RESERVED_REQUESTS));
+        assert_eq!(allowed(Admitted, Some(2)), Some(RESERVED_REQUESTS));
         assert!(!peer.tick(), "nobody is there any more");
-        assert!(!peer.exceeds_rate_limit());
+        assert_eq!(allowed(Stranger, None), Some(MAX_REQUESTS));
+        let near = PeerLimits::new(Ipv4Addr::LOCALHOST.into());
+        assert!((0..=MAX_REQUESTS).all(|_| !near.exceeds_rate_limit(Stranger, || None)));
+    }
 
-        for code in 0..MAX_GUESSES {
-            assert!(!peer.is_locked_out(), "{code}");
-            peer.record_wrong_code(&code.to_string());
+    #[tokio::test(start_paused = true)]
+    async fn guesses_are_checked_slowly_and_a_right_code_gets_its_turn() {
+        for ip in [FAR, Ipv4Addr::LOCALHOST.into()] {
+            let peer = after_too_many_guesses(ip);
+            for guess in ["A", "B"] {
+                assert!(!is_checked(&peer, guess) && !is_checked(&peer, RIGHT), "both look the same");
+                yield_now().await;
+                advance(GUESS_DELAY).await;
+                yield_now().await;
+                assert!(peer.tick() && is_checked(&peer, RIGHT) && is_checked(&peer, RIGHT));
+                assert!(is_checked(&peer, guess));
+            }
+            assert_eq!(peer.wait_for_code_check(&[RIGHT], RIGHT).await, Ok(()));
         }
-        assert!(peer.is_locked_out() && peer.tick() && !peer.is_locked_out());
     }
 
-    #[test]
-    fn the_same_wrong_code_is_one_guess() {
+    #[tokio::test(start_paused = true)]
+    async fn old_codes_cost_nothing_and_guessers_leave_connections() {
         let peer = PeerLimits::new(FAR);
-        (0..=MAX_GUESSES).for_each(|_| peer.record_wrong_code("OLD"));
-        assert!(!peer.is_locked_out());
-    }
-
-    #[test]
-    fn whoever_is_near_asks_without_end_but_guesses_like_all() {
-        let peer = PeerLimits::new(Ipv4Addr::LOCALHOST.into());
-        assert!((0..=MAX_REQUESTS).all(|_| !peer.exceeds_rate_limit()));
-        (0..MAX_GUESSES).for_each(|code| peer.record_wrong_code(&code.to_string()));
-        assert!(peer.is_locked_out());
+        assert!((0..100).all(|_| is_checked(&peer, "OLD") && is_checked(&peer, "OLDER")));
+        assert!(is_checked(&peer, RIGHT));
+        let peer = after_too_many_guesses(FAR);
+        let mut waiting: Vec<_> =
+            (0..MAX_WAITING).map(|_| Box::pin(peer.wait_for_code_check(&["A"], RIGHT))).collect();
+        assert!(waiting.iter_mut().all(|check| check.now_or_never().is_none()));
+        assert_eq!(peer.wait_for_code_check(&["B"], RIGHT).await, Err(TooManyGuesses));
     }
 
     #[test]

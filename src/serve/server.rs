@@ -12,7 +12,7 @@ use axum::{
 };
 
 use super::{
-    access::authorize,
+    access::{AccessControl, authorize, random_token},
     cluster,
     connections::{accept, read_body},
     events, history, metrics, openapi,
@@ -59,6 +59,8 @@ pub async fn run(
     listener.set_nonblocking(true)?;
     let listener = tokio::net::TcpListener::from_std(listener)?;
     let clock_source = server.clock;
+    let pass = random_token().map_err(|error| io::Error::other(error.detail))?;
+    let control = Arc::new(AccessControl { server, class: Arc::clone(&class), pass });
     let routes = endpoints()
         .fold(Router::new(), |router, (path, handlers)| router.route(&path, handlers))
         .route("/openapi.json", get(openapi::get_document))
@@ -72,7 +74,7 @@ pub async fn run(
         })
         .layer(middleware::from_fn_with_state((Arc::clone(&class), handle.clone()), keep_class))
         .layer(middleware::from_fn(read_body))
-        .layer(middleware::from_fn_with_state(server, authorize))
+        .layer(middleware::from_fn_with_state(control, authorize))
         .with_state(Arc::new(ClusterService::new(handle, clock_source, class)));
     accept(listener, routes).await;
     Ok(())

@@ -3,6 +3,8 @@
 use std::{
     io::{Read as _, Write as _},
     net::TcpStream,
+    sync::mpsc,
+    thread,
 };
 
 use crate::{CLASS, Server};
@@ -57,4 +59,32 @@ fn a_refusal_names_its_scheme_and_the_class_reads_the_interface() {
     for header in [CLASS, "Authorization: bearer green7"] {
         assert_eq!(server.ask_with("GET /openapi.json", header, "").0, 200, "{header}");
     }
+}
+
+#[test]
+fn wrong_codes_from_its_address_lock_no_phone_out() {
+    let server = Server::start_for_class();
+    let opened = server.answer("GET /?code=GREEN7", "X: ", "");
+    let cookies = opened.lines().filter_map(|line| line.strip_prefix("set-cookie: ")?.split(';').next());
+    let phone = format!("Cookie: {}", cookies.collect::<Vec<_>>().join("; "));
+    for guess in 0..21 {
+        assert_eq!(server.ask(&format!("{READ}?code={guess}"), "").0, 401);
+    }
+    assert_eq!(server.ask_with(READ, CLASS, "").0, 200, "a latecomer has the right code");
+    // More guessers than may wait: the server refuses the last ones at once.
+    let (refusal, refusals) = mpsc::channel();
+    for guess in 100..220 {
+        let (mut stream, refusal) =
+            (TcpStream::connect(&server.address).expect("somebody listens"), refusal.clone());
+        write!(stream, "{READ}?code={guess} HTTP/1.1\r\nHost: localhost\r\n\r\n").expect("it is heard");
+        thread::spawn(move || {
+            let mut status = [0; 12];
+            if stream.read_exact(&mut status).is_ok() && status.ends_with(b"429") {
+                refusal.send(()).ok();
+            }
+        });
+    }
+    drop(refusal);
+    refusals.recv().expect("guessing is slow");
+    assert_eq!(server.ask_with(READ, &phone, "").0, 200, "this phone has had the right code");
 }

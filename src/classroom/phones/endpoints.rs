@@ -17,7 +17,7 @@ use serde_json::{Map, Value as Json, json};
 use tokio_stream::{Stream, StreamExt as _, wrappers::WatchStream};
 
 use super::{
-    identity::{TOKEN_COOKIE, find_participant, require_participant},
+    identity::{find_participant, require_participant},
     phone_state::{operation_json, phone_state},
 };
 use crate::{
@@ -26,7 +26,7 @@ use crate::{
     lab::{Snapshot, format_typed},
     scenario::limits::MAX_CLIENTS,
     serve::{
-        access::cookie,
+        access::{TOKEN_COOKIE, cookie, random_token},
         problem::{HttpError, HttpResult},
         resource::{json_error_text, json_response},
         service::{ClusterService, RequestContext},
@@ -78,17 +78,6 @@ fn html_response(content_security_policy: &str, page: String) -> Response {
         (header::CACHE_CONTROL, "no-store"),
     ];
     (headers, page).into_response()
-}
-
-/// 128 random bits in hexadecimal.
-fn random_token() -> Result<String, HttpError> {
-    let random = || {
-        getrandom::u64().map_err(|_| {
-            let detail = "This machine gives no random numbers, so the server cannot tell phones apart.";
-            HttpError::temporary(detail, "Ask again.")
-        })
-    };
-    Ok(format!("{:016x}{:016x}", random()?, random()?))
 }
 
 #[derive(Deserialize)]

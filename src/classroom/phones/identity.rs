@@ -4,11 +4,11 @@ use axum::http::{HeaderMap, StatusCode};
 
 use crate::{
     classroom::participants::{Classroom, Participant, ParticipantStatus},
-    serve::{access::cookie, problem::HttpError},
+    serve::{
+        access::{TOKEN_COOKIE, cookie},
+        problem::HttpError,
+    },
 };
-
-/// Name of the cookie. Scripts cannot read it.
-pub(super) const TOKEN_COOKIE: &str = "laggard";
 
 /// The participant with the request's cookie, if it has one. An error if the speaker has removed this participant.
 pub(crate) fn find_participant(
