@@ -8,6 +8,8 @@ mod runs;
 mod access;
 #[path = "http/conditions.rs"]
 mod conditions;
+#[path = "http/identity.rs"]
+mod identity;
 #[path = "http/truth.rs"]
 mod truth;
 

@@ -8,21 +8,23 @@
 //! phone  ◀── what it may know ──── Classroom ◀── question, answer, removals ─── screen
 //! ```
 
-use std::collections::BTreeSet;
+mod names;
+
 use std::{
-    iter,
+    collections::BTreeSet,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
-use unicode_width::UnicodeWidthChar;
 
 use crate::{
     base::{ClientId, SimTime},
     scenario::{PredictionChoice, limits::MAX_CLIENTS},
     sim::ClusterView,
 };
+pub use names::{NAME_PREFIX, is_name_char};
+use names::{TakenNames, normalize_name};
 
 /// The class, shared between the screen and the server. Followers get every change.
 #[derive(Debug, Default)]
@@ -128,17 +130,12 @@ pub enum AnswerState {
 /// Why nobody can join under this name.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum JoinError {
-    /// It has no letter and no digit.
+    /// It has no visible letter or digit.
     NoName,
-    /// Another participant has it. The field is a similar name that is free.
+    /// Another participant has it, or one that looks like it. The field is a similar name that is free.
     Taken(String),
     Full,
 }
-
-/// Every participant's name begins with it. No client of a preset has such a name, so the screen finds all names to hide.
-pub const NAME_PREFIX: char = '@';
-/// In characters, without the prefix.
-const MAX_NAME_LENGTH: usize = 16;
 
 impl Classroom {
     pub fn state(&self) -> Arc<ClassState> {
@@ -154,13 +151,9 @@ impl Classroom {
         let name = normalize_name(name).ok_or(JoinError::NoName)?;
         let mut joined = Err(JoinError::Full);
         self.change(|class| {
-            let is_free = |name: &str| {
-                let name = name.to_lowercase();
-                class.present().all(|participant| participant.name.to_lowercase() != name)
-            };
-            if !is_free(&name) {
-                let mut others = (2..=MAX_CLIENTS + 1).map(|number| format!("{name}{number}"));
-                joined = Err(JoinError::Taken(others.find(|name| is_free(name)).unwrap_or_default()));
+            let taken = TakenNames::new(class.present().map(|participant| &*participant.name));
+            if taken.contains(&name) {
+                joined = Err(JoinError::Taken(taken.free_variant(&name)));
             } else if class.present().count() < MAX_CLIENTS {
                 if class.participants.len() >= 2 * MAX_CLIENTS
                     && let Some(oldest) =
@@ -344,20 +337,6 @@ impl ClassState {
     }
 }
 
-/// True for letters with their combining marks, digits, `-` and `_`. A name is one word, so no line breaks inside it.
-pub fn is_name_char(c: char) -> bool {
-    let is_combining = c > '\u{ad}' && c < '\u{2000}' && c.width() == Some(0);
-    c.is_alphanumeric() || matches!(c, '-' | '_') || is_combining
-}
-
-/// Joins the words of a typed name by `-`, without other signs. None if no letter and no digit is left.
-fn normalize_name(name: &str) -> Option<String> {
-    let words = name.split_whitespace().map(|word| word.chars().filter(|c| is_name_char(*c)).collect());
-    let name = words.filter(|word: &String| !word.is_empty()).collect::<Vec<_>>().join("-");
-    name.contains(char::is_alphanumeric)
-        .then(|| iter::once(NAME_PREFIX).chain(name.chars().take(MAX_NAME_LENGTH)).collect())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -375,7 +354,6 @@ mod tests {
         assert_eq!(join("कृष्ण"), Ok("@कृष्ण".into()));
         assert_eq!(join("obrien"), Err(JoinError::Taken("@obrien2".into())));
         assert_eq!(join(" - "), Err(JoinError::NoName));
-        assert_eq!(join("x".repeat(99).as_str()).map(|name| name.len()), Ok(1 + MAX_NAME_LENGTH));
     }
 
     #[test]

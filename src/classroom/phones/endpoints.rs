@@ -206,7 +206,7 @@ impl From<JoinError> for HttpError {
             JoinError::NoName => Self::bad_request("That is no name.", "Give letters or digits: ada."),
             JoinError::Taken(free) => Self::new(
                 StatusCode::CONFLICT,
-                "Another participant has that name.",
+                "Another participant has that name, or one that looks like it.",
                 format!("{free} is free."),
             ),
             JoinError::Full => {

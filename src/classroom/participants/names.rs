@@ -1,0 +1,125 @@
+//! The names of participants: one word that people can see, and that they cannot take for another name.
+
+use std::{collections::BTreeSet, iter};
+
+use unicode_normalization::{UnicodeNormalization as _, char::is_combining_mark};
+use unicode_security::skeleton;
+use unicode_width::UnicodeWidthChar;
+
+/// Every participant's name begins with it. No client of a preset has such a name, so the screen finds all names to hide.
+pub const NAME_PREFIX: char = '@';
+/// In characters, without the prefix.
+const MAX_NAME_LENGTH: usize = 16;
+
+/// The appearances of the names in use.
+#[derive(Debug)]
+pub(super) struct TakenNames(BTreeSet<String>);
+
+impl TakenNames {
+    pub(super) fn new<'a>(names: impl Iterator<Item = &'a str>) -> Self {
+        Self(names.flat_map(appearances).collect())
+    }
+
+    /// True if a name in use looks like this one.
+    pub(super) fn contains(&self, name: &str) -> bool {
+        appearances(name).iter().any(|appearance| self.0.contains(appearance))
+    }
+
+    /// The name with the first number that makes it free.
+    pub(super) fn free_variant(&self, name: &str) -> String {
+        let numbered = |number: usize| {
+            let number = number.to_string();
+            name.chars().take(1 + MAX_NAME_LENGTH - number.len()).chain(number.chars()).collect::<String>()
+        };
+        (2..=self.0.len() + 2).map(numbered).find(|name| !self.contains(name)).unwrap_or_default()
+    }
+}
+
+/// True for letters with their combining marks, digits, `-` and `_`. A name is one word, so no line breaks inside it.
+pub fn is_name_char(c: char) -> bool {
+    let is_combining = c > '\u{ad}' && c < '\u{2000}' && c.width() == Some(0);
+    c.is_alphanumeric() || matches!(c, '-' | '_') || is_combining
+}
+
+/// Joins the words of a typed name by `-`, in their plain forms (NFKC) and without other signs. None if no visible letter or
+/// digit is left.
+pub(super) fn normalize_name(name: &str) -> Option<String> {
+    let has_width = |c: char| !is_combining_mark(c) && c.width().is_some_and(|width| width > 0);
+    let clean = |word: &str| {
+        let visible = word.nfkc().filter(|c| is_name_char(*c) && !is_blank(*c));
+        visible.skip_while(|c| !has_width(*c)).collect::<String>()
+    };
+    let words: Vec<String> = name.split_whitespace().map(clean).filter(|word| !word.is_empty()).collect();
+    let name: String = iter::once(NAME_PREFIX).chain(words.join("-").chars().take(MAX_NAME_LENGTH)).collect();
+    name.contains(|c: char| c.is_alphanumeric() && has_width(c)).then_some(name)
+}
+
+/// True for fillers and other characters that a font draws as nothing. A skeleton leaves out all but two blank hieroglyphs.
+fn is_blank(c: char) -> bool {
+    matches!(c, '\u{13441}' | '\u{13442}') || skeleton(c.encode_utf8(&mut [0; 4])).next().is_none()
+}
+
+/// Two names look alike if they share one of these texts: the skeleton (Unicode TS 39) in small letters, without accents. There
+/// are two, because `I` is the capital of `i` and looks like `l`.
+fn appearances(name: &str) -> [String; 2] {
+    [name, &name.to_lowercase()].map(|name| {
+        let small = skeleton(name).collect::<String>().to_lowercase();
+        let mut appearance = String::new();
+        for c in skeleton(&small) {
+            // In scripts such as Devanagari, a mark is a vowel and makes another name.
+            let is_accent = |base: char| {
+                base < FIRST_SCRIPT_WITH_VOWEL_MARKS || base == c || c < FIRST_SCRIPT_WITH_VOWEL_MARKS
+            };
+            if !(is_combining_mark(c) && appearance.chars().next_back().is_none_or(is_accent)) {
+                appearance.push(c);
+            }
+        }
+        appearance
+    })
+}
+
+/// Latin, Greek, Cyrillic, Hebrew and Arabic come before Devanagari.
+const FIRST_SCRIPT_WITH_VOWEL_MARKS: char = '\u{900}';
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn name(typed: &str) -> String {
+        normalize_name(typed).expect("a name")
+    }
+
+    #[test]
+    fn different_names_stay_different() {
+        let names = [
+            "ada",
+            "adam",
+            "Ida",
+            "Ада-2",
+            "राम",
+            "रमा",
+            "रम",
+            "李雷",
+            "李",
+            "かな",
+            "がな",
+            "민수",
+            "민서",
+            "علي",
+            "p1",
+            "p2",
+        ];
+        let names = names.map(name);
+        for (index, name) in names.iter().enumerate() {
+            assert!(!TakenNames::new(names[..index].iter().map(String::as_str)).contains(name), "{name}");
+        }
+    }
+
+    #[test]
+    fn the_suggested_name_is_free_and_short_enough() {
+        let long = name(&"x".repeat(99));
+        let taken = TakenNames::new([&*long].into_iter());
+        assert_eq!(long.len(), 1 + MAX_NAME_LENGTH);
+        assert!(!taken.contains(&name(&taken.free_variant(&long))));
+    }
+}
