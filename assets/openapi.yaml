@@ -39,8 +39,8 @@ x-shared:
     '408': &408 {description: the body did not arrive in time, content: *problem}
     '409': &409
       description: >-
-        PATCH met versions that conflict; the key holds another kind of value; or an undo went back to before the request or the
-        session began
+        PATCH met versions that conflict; the key holds another kind of value; an undo went back to before the request; no session
+        has that secret; or a name looks like that of another participant
       content: *problem
     '412': &412
       description: >-
@@ -49,7 +49,7 @@ x-shared:
     '413': &413 {description: the body has more than 4 KiB, content: *problem}
     '429': &429
       description: >-
-        too many requests or wrong codes came from one address of the network: `Retry-After` says how long to wait
+        too many requests, wrong codes, clients or new keys came from one address of the network: `Retry-After` says how long to wait
       content: *problem
     '500': &500 {description: the program has a bug, content: *problem}
     '501': &501
@@ -61,7 +61,7 @@ x-shared:
         `Prefer: wait=60` waits for the clock
       content: *problem
     '504': &504 {description: 'no answer in time: the write may have happened, may still happen, or never', content: *problem}
-    '507': &507 {description: the run has as many keys or clients as it may have, content: *problem}
+    '507': &507 {description: 'the run has as many keys or clients as it may have, or the address as many places', content: *problem}
   any: &any {'400': *400, '401': *401, '403': *403, '408': *408, '429': *429}
   read: &read {'300': *300, '304': *304, '404': *404, '409': *409, '503': *503, '504': *504, '507': *507}
   write: &write {'404': *404, '409': *409, '412': *412, '413': *413, '501': *501, '503': *503, '504': *504, '507': *507}
@@ -81,7 +81,7 @@ x-shared:
     laggard-stale: {description: how many acknowledged writes the replica lacked; absent if it lacked none, <<: *text}
     laggard-stale-for: {description: for how long it had lacked them, <<: *text}
     laggard-took: {description: how long the operation took in simulated time, <<: *text}
-    laggard-session: {description: 'the session, if the request began or named one', <<: *text}
+    laggard-session: {description: 'the secret of the session, if the request began or continued one', <<: *text}
   written: &written {<<: *done, headers: *headers}
 
   parameters:
@@ -99,7 +99,7 @@ x-shared:
     - &session
       name: laggard-session
       in: header
-      description: '`new` begins a session, which reads what it wrote; send its name to go on with it'
+      description: '`new` begins a session, which reads what it wrote; send its secret to go on with it'
       <<: *text
     - &prefer
       name: prefer

@@ -7,6 +7,7 @@
 //!   connections   limits in time, number and size; peer_limits: for one IP address
 //!   access        codes, and the role that an address needs
 //!     origin        the host that a request names, and the site that it comes from
+//!   admission     places for participants and sessions; place_limits: who gets one, and when it ends
 //!   routes        GET, PUT, PATCH and DELETE of a key
 //!     resource      /users/{id}/profile, /kv/{key}: the key and the format of its value
 //!     context       the header with which a write says what it overwrites
@@ -23,6 +24,7 @@
 
 pub(crate) mod access;
 mod address;
+pub(crate) mod admission;
 pub(crate) mod answer;
 mod cluster;
 mod connections;
@@ -34,6 +36,7 @@ mod news;
 mod openapi;
 mod origin;
 mod peer_limits;
+mod place_limits;
 pub(crate) mod problem;
 pub(crate) mod resource;
 mod routes;

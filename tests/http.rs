@@ -23,6 +23,8 @@ use std::{
 /// What the page calls the server.
 const TOLD: &str = "127.0.0.1:8080";
 
+/// What the page calls the secret of its session.
+const TOLD_SECRET: &str = "6f1d0c4be2a94753b8e07a5c39d2f148";
 /// The code of the class, as a header.
 const CLASS: &str = "Authorization: Bearer GREEN7";
 
@@ -109,6 +111,10 @@ impl Drop for Server {
     }
 }
 
+fn header<'a>(answer: &'a str, name: &str) -> Option<&'a str> {
+    answer.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))
+}
+
 /// The commands of a page, each with what it says is answered.
 fn examples(page: &str) -> Vec<(String, Vec<String>)> {
     let mut examples: Vec<(String, Vec<String>)> = Vec::new();
@@ -160,8 +166,11 @@ fn every_line_of_the_page_is_answered_as_it_says() {
     let server = Server::start("user-profile");
     let curls = examples.iter().filter(|(line, _)| line.starts_with("curl "));
     assert_eq!(page.matches("$ curl ").count(), curls.clone().count(), "none is left out");
+    let mut secret = TOLD_SECRET.to_owned();
     for (line, told) in curls {
-        let answer = server.answers(line);
+        let answer = server.answers(&line.replace(TOLD_SECRET, &secret));
+        secret = header(&answer, "laggard-session").map_or(secret, str::to_owned);
+        let answer = answer.replace(&secret, TOLD_SECRET);
         assert!(
             matches(told, &answer.lines().collect::<Vec<_>>()),
             "{line}\ntold: {told:#?}\nanswered: {answer}"
@@ -201,12 +210,12 @@ fn a_condition_that_does_not_hold_and_a_session_that_nobody_knows_are_refused() 
     let line = format!("curl -i -X PUT -d '{{}}' -H 'If-Match: \"w7\"' http://{TOLD}/users/new/profile");
     assert!(without_a_judge.answers(&line).starts_with("HTTP/1.1 501 "), "reading again would not help");
     let line = format!("curl -i -H 'Laggard-Session: new' http://{TOLD}/kv/user123.profile");
-    assert!(without_a_judge.answers(&line).contains("laggard-session: session1"));
+    assert!(without_a_judge.answers(&line).contains("laggard-client: session1"));
     // A session has a client to itself, whatever names others take.
     let line = format!(
         "curl 'http://{TOLD}/kv/user123.profile?client=session2'; curl -i -H 'Laggard-Session: new' http://{TOLD}/kv/user123.profile"
     );
-    assert!(without_a_judge.answers(&line).contains("laggard-session: session3"));
+    assert!(without_a_judge.answers(&line).contains("laggard-client: session3"));
     // What no preset can say is not asked: the session could not be saved.
     let line = format!("curl -i 'http://{TOLD}/kv/user123.profile?level=9'; curl http://{TOLD}/metrics");
     let answer = without_a_judge.answers(&line);

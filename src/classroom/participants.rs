@@ -9,9 +9,11 @@
 //! ```
 
 mod names;
+mod places;
 
 use std::{
     collections::BTreeSet,
+    net::IpAddr,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
@@ -25,6 +27,7 @@ use crate::{
 };
 pub use names::{NAME_PREFIX, is_name_char};
 use names::{TakenNames, normalize_name};
+pub use places::{ClassPlace, FEW_PLACES, HttpSession, PlaceKind, count_by_address};
 
 /// The class, shared between the screen and the server. Followers get every change.
 #[derive(Debug, Default)]
@@ -37,6 +40,10 @@ pub struct ClassState {
     joined: u32,
     /// In the order in which they joined. Removed ones stay in the list, because their phones must learn of it.
     participants: Vec<Participant>,
+    /// The number in the name of the last session. No name is used twice, even after an undo.
+    last_session: u32,
+    /// In the order in which they began.
+    sessions: Vec<HttpSession>,
     pub names: NameVisibility,
     pub question: Option<ClassQuestion>,
     /// Phones may show which reads were stale up to this time.
@@ -71,6 +78,8 @@ pub struct Participant {
     pub vote: Option<usize>,
     /// Secret from the participant's cookie.
     pub(super) token: Arc<str>,
+    /// As [`ClassPlace::address`].
+    pub address: Option<IpAddr>,
 }
 
 /// The clients of the cluster that belong to one participant. An undo to before the participant joined makes another one
@@ -148,6 +157,11 @@ impl Classroom {
 
     /// Adds a participant, identified by a secret `token` from then on. Returns the full name.
     pub fn join(&self, name: &str, token: &str) -> Result<Arc<str>, JoinError> {
+        self.join_from(None, name, token)
+    }
+
+    /// As [`Self::join`], for a phone at this address.
+    pub fn join_from(&self, address: Option<IpAddr>, name: &str, token: &str) -> Result<Arc<str>, JoinError> {
         let name = normalize_name(name).ok_or(JoinError::NoName)?;
         let mut joined = Err(JoinError::Full);
         self.change(|class| {
@@ -171,6 +185,7 @@ impl Classroom {
                     status: ParticipantStatus::Here,
                     vote: None,
                     token: token.into(),
+                    address,
                 });
             }
             joined.is_ok()
@@ -194,6 +209,24 @@ impl Classroom {
             class.participants.retain(|participant| *participant.token != *token);
             class.participants.len() < before
         });
+    }
+
+    /// Begins a session, under the next name that no client of the cluster has.
+    pub fn begin_session(&self, address: Option<IpAddr>, secret: &str, view: &ClusterView) -> HttpSession {
+        let mut session = HttpSession { name: "".into(), secret: secret.into(), address };
+        self.change(|class| {
+            while session.name.is_empty() || client_named(view, &session.name).is_some() {
+                class.last_session += 1;
+                session.name = format!("session{}", class.last_session).into();
+            }
+            class.sessions.push(session.clone());
+            true
+        });
+        session
+    }
+
+    pub fn end_session(&self, name: &str) {
+        self.change(|class| class.sessions.extract_if(.., |session| *session.name == *name).count() > 0);
     }
 
     pub fn toggle_names(&self) -> NameVisibility {
@@ -327,6 +360,33 @@ impl ClassState {
         self.participants.iter().find(|participant| *participant.token == *token)
     }
 
+    pub fn session(&self, secret: &str) -> Option<&HttpSession> {
+        self.sessions.iter().find(|session| *session.secret == *secret)
+    }
+
+    /// Sessions, then participants; the oldest of each first.
+    pub fn places(&self) -> impl Iterator<Item = ClassPlace<'_>> {
+        let sessions = self.sessions.iter().map(|HttpSession { name, secret, address }| ClassPlace {
+            kind: PlaceKind::Session,
+            name,
+            secret,
+            address: *address,
+        });
+        sessions.chain(self.present().map(|Participant { name, token, address, .. }| ClassPlace {
+            kind: PlaceKind::Participant,
+            name,
+            secret: token,
+            address: *address,
+        }))
+    }
+
+    /// True if the places and the cluster's other clients leave no room for one more client.
+    pub fn is_full(&self, view: &ClusterView) -> bool {
+        let mut names: BTreeSet<&str> = self.places().map(|place| place.name).collect();
+        names.extend(view.active_clients().map(|(_, client)| &*client.name));
+        names.len() >= MAX_CLIENTS
+    }
+
     /// The number of votes for a choice.
     pub fn votes(&self, choice: usize) -> u32 {
         if let Some(counted) = self.question.as_ref().and_then(|question| question.counted.as_ref()) {
@@ -335,6 +395,11 @@ impl ClassState {
         let votes = self.present().filter(|participant| participant.vote == Some(choice)).count();
         u32::try_from(votes).unwrap_or(u32::MAX)
     }
+}
+
+/// The present client with this name.
+pub fn client_named(view: &ClusterView, name: &str) -> Option<ClientId> {
+    view.active_clients().find(|(_, client)| *client.name == *name).map(|(client, _)| client)
 }
 
 #[cfg(test)]

@@ -1,30 +1,29 @@
 //! Who may ask what: anybody, a student or the teacher. An address that is not listed here is for the teacher only.
 
-use std::sync::Arc;
+use std::{net::IpAddr, sync::Arc};
 
 use axum::{
     Extension,
     extract::{Request, State},
     http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header, request::Parts},
     middleware::Next,
-    response::{IntoResponse, Response},
+    response::{IntoResponse as _, Response},
 };
 
 use super::{
     answer::{STALE, STALE_FOR},
     origin::check_origin,
     peer_limits::{GUESS_DELAY, MAX_REQUESTS, PeerLimits, SenderKind, TooManyGuesses},
-    problem::HttpError,
+    problem::{HttpError, HttpResult},
 };
 use crate::{
-    check::pluralize,
     classroom::participants::Classroom,
     lab::{AccessCodes, ServerInfo},
 };
 
-/// Each role may do everything that the one before it may. [`authorize`] puts it into a request's extensions.
+/// Each role may do everything that the one before it may.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum AccessRole {
+enum AccessRole {
     /// Without a code: sees the page that asks for one.
     Anonymous,
     /// With the code of the class: reads and writes.
@@ -32,6 +31,10 @@ pub(super) enum AccessRole {
     /// With the admin code, or on a server that only this machine reaches: sees everything and changes the cluster.
     Teacher,
 }
+
+/// The address of a request; `None` for the teacher. [`authorize`] puts it into the request's extensions.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct StudentAddress(pub(super) Option<IpAddr>);
 
 /// The state of [`authorize`].
 #[derive(Debug)]
@@ -82,7 +85,7 @@ fn random_code(length: usize) -> Result<String, getrandom::Error> {
 }
 
 /// 128 random bits in hexadecimal.
-pub(crate) fn random_token() -> Result<String, HttpError> {
+pub(crate) fn random_token() -> HttpResult<String> {
     let random = || {
         getrandom::u64().map_err(|_| {
             let detail = "This machine gives no random numbers, so the server cannot tell phones apart.";
@@ -103,10 +106,10 @@ pub(super) async fn authorize(
     let query_code = take_code(&mut request.uri);
     let role = match control.check_request(&peer, query_code.as_deref(), &request).await {
         Ok(role) => role,
-        Err(refusal) => return refusal,
+        Err(refusal) => return refusal.into_response(),
     };
     let has_pass = control.has_pass(&request.headers);
-    request.extensions.insert(role);
+    request.extensions.insert(StudentAddress((role < AccessRole::Teacher).then_some(peer.ip)));
     let mut response = next.run(Request::from_parts(request, body)).await;
     if role == AccessRole::Student {
         // The class is to find out by itself.
@@ -132,7 +135,7 @@ impl AccessControl {
         peer: &PeerLimits,
         query_code: Option<&str>,
         request: &Parts,
-    ) -> Result<AccessRole, Response> {
+    ) -> HttpResult<AccessRole> {
         let (codes, headers) = (self.server.codes.as_ref(), &request.headers);
         let sent_codes = request_codes(query_code, headers);
         let role = codes.map_or(AccessRole::Teacher, |codes| best_role(codes, &sent_codes));
@@ -141,17 +144,20 @@ impl AccessControl {
         let participant = || Some(self.class.state().by_token(cookie(headers, TOKEN_COOKIE)?)?.number);
         if peer.exceeds_rate_limit(sender, participant) {
             let detail = format!("More than {MAX_REQUESTS} requests came from your address within a second.");
-            return Err(too_many_requests(1, &detail));
+            return Err(HttpError::too_many_requests(1, &detail));
         }
-        check_origin(request, &self.server).map_err(IntoResponse::into_response)?;
+        check_origin(request, &self.server)?;
         if let Some(codes) = codes.filter(|_| !is_admitted) {
             let checked = peer.wait_for_code_check(&sent_codes, &codes.join).await;
             checked.map_err(|TooManyGuesses| {
-                too_many_requests(GUESS_DELAY.as_secs(), "Too many wrong codes came from your address.")
+                HttpError::too_many_requests(
+                    GUESS_DELAY.as_secs(),
+                    "Too many wrong codes came from your address.",
+                )
             })?;
         }
         let required = required_role(&request.method, request.uri.path());
-        if role < required { Err(access_denied(role).into_response()) } else { Ok(role) }
+        if role < required { Err(access_denied(role)) } else { Ok(role) }
     }
 
     fn has_pass(&self, headers: &HeaderMap) -> bool {
@@ -163,12 +169,6 @@ fn set_cookie(response: &mut Response, name: &str, value: &str) {
     if let Ok(cookie) = HeaderValue::from_str(&format!("{name}={value}; Path=/; HttpOnly; SameSite=Strict")) {
         response.headers_mut().append(header::SET_COOKIE, cookie);
     }
-}
-
-fn too_many_requests(seconds: u64, detail: &str) -> Response {
-    let advice = format!("Ask again in {}.", pluralize(seconds, "second"));
-    let problem = HttpError::new(StatusCode::TOO_MANY_REQUESTS, detail, advice);
-    ([(header::RETRY_AFTER, seconds.to_string())], problem).into_response()
 }
 
 /// Removes the code from a query. The handlers refuse options that they do not know.

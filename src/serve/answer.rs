@@ -23,7 +23,7 @@ const VERSION: HeaderName = HeaderName::from_static("laggard-version");
 pub(super) const STALE: HeaderName = HeaderName::from_static("laggard-stale");
 pub(super) const STALE_FOR: HeaderName = HeaderName::from_static("laggard-stale-for");
 const TOOK: HeaderName = HeaderName::from_static("laggard-took");
-/// Names a session, in and out.
+/// The secret of a session, in and out.
 pub(super) const SESSION: HeaderName = HeaderName::from_static("laggard-session");
 
 /// What there is to say of an operation that succeeded, or why it failed.

@@ -111,6 +111,9 @@ pub(super) async fn apply_step(
         _ => parse_step(&snapshot, step_name, &body)?,
     };
     service.execute(commands).await?;
+    if step_name == "leave" {
+        service.class.end_session(name);
+    }
     Ok("OK\n".into_response())
 }
 

@@ -6,6 +6,8 @@ use axum::{
 };
 use serde::Serialize;
 
+use crate::check::pluralize;
+
 pub(crate) type HttpResult<T = Response> = Result<T, HttpError>;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -15,18 +17,23 @@ pub(crate) struct HttpError {
     pub(crate) detail: String,
     /// A sentence: what to try.
     advice: String,
-    /// The same request may succeed a second later.
-    is_temporary: bool,
+    /// The same request may succeed after this many seconds.
+    retry_after: Option<u64>,
 }
 
 impl HttpError {
     pub(crate) fn new(status: StatusCode, detail: impl Into<String>, advice: impl Into<String>) -> Self {
-        Self { status, detail: detail.into(), advice: advice.into(), is_temporary: false }
+        Self { status, detail: detail.into(), advice: advice.into(), retry_after: None }
     }
 
     /// The cluster has done nothing, and the same request may succeed a second later.
     pub(crate) fn temporary(detail: impl Into<String>, advice: impl Into<String>) -> Self {
-        Self { is_temporary: true, ..Self::new(StatusCode::SERVICE_UNAVAILABLE, detail, advice) }
+        Self { retry_after: Some(1), ..Self::new(StatusCode::SERVICE_UNAVAILABLE, detail, advice) }
+    }
+
+    pub(super) fn too_many_requests(seconds: u64, detail: &str) -> Self {
+        let advice = format!("Ask again in {}.", pluralize(seconds, "second"));
+        Self { retry_after: Some(seconds), ..Self::new(StatusCode::TOO_MANY_REQUESTS, detail, advice) }
     }
 
     pub(crate) fn bad_request(detail: impl Into<String>, advice: impl Into<String>) -> Self {
@@ -55,7 +62,7 @@ pub(super) struct ProblemDetails {
 
 impl IntoResponse for HttpError {
     fn into_response(self) -> Response {
-        let Self { status, detail, advice, is_temporary } = self;
+        let Self { status, detail, advice, retry_after } = self;
         let title = status.canonical_reason().unwrap_or_default();
         let details = ProblemDetails { detail, status: status.as_u16(), title, r#try: advice };
         let body = serde_json::to_string(&details).unwrap_or_default();
@@ -66,8 +73,8 @@ impl IntoResponse for HttpError {
             let scheme = HeaderValue::from_static("Bearer realm=\"laggard\"");
             response.headers_mut().insert(header::WWW_AUTHENTICATE, scheme);
         }
-        if is_temporary {
-            response.headers_mut().insert(header::RETRY_AFTER, HeaderValue::from_static("1"));
+        if let Some(seconds) = retry_after {
+            response.headers_mut().insert(header::RETRY_AFTER, seconds.into());
         }
         response
     }

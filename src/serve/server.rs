@@ -13,6 +13,7 @@ use axum::{
 
 use super::{
     access::{AccessControl, authorize, random_token},
+    admission::{attach_session, expire_places, track_participant},
     cluster,
     connections::{accept, read_body},
     events, history, metrics, openapi,
@@ -58,11 +59,17 @@ pub async fn run(
 ) -> io::Result<()> {
     listener.set_nonblocking(true)?;
     let listener = tokio::net::TcpListener::from_std(listener)?;
-    let clock_source = server.clock;
+    let service = Arc::new(ClusterService::new(handle, server.clock, Arc::clone(&class)));
+    tokio::spawn(expire_places(Arc::clone(&service)));
     let pass = random_token().map_err(|error| io::Error::other(error.detail))?;
-    let control = Arc::new(AccessControl { server, class: Arc::clone(&class), pass });
+    let control = Arc::new(AccessControl { server, class, pass });
+    let sessions = middleware::from_fn_with_state(Arc::clone(&service), attach_session);
     let routes = endpoints()
-        .fold(Router::new(), |router, (path, handlers)| router.route(&path, handlers))
+        .fold(Router::new(), |router, (path, handlers)| {
+            // Only the addresses of keys have a parameter.
+            let is_key = path.contains('{');
+            router.route(&path, if is_key { handlers.route_layer(sessions.clone()) } else { handlers })
+        })
         .route("/openapi.json", get(openapi::get_document))
         .fallback(async || {
             let advice = "See /openapi.json, or begin with /kv/KEY and /state.";
@@ -72,10 +79,11 @@ pub async fn run(
             let advice = "GET reads a value, PUT writes it (curl -X PUT -d ...), POST changes the cluster (curl -d ...).";
             HttpError::new(StatusCode::METHOD_NOT_ALLOWED, "That address takes another method.", advice)
         })
+        .layer(middleware::from_fn_with_state(Arc::clone(&service), track_participant))
         .layer(middleware::from_fn_with_state((Arc::clone(&class), handle.clone()), keep_class))
         .layer(middleware::from_fn(read_body))
         .layer(middleware::from_fn_with_state(control, authorize))
-        .with_state(Arc::new(ClusterService::new(handle, clock_source, class)));
+        .with_state(service);
     accept(listener, routes).await;
     Ok(())
 }

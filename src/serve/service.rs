@@ -1,17 +1,14 @@
 //! Runs the operations of HTTP requests in the laboratory. [`RequestContext`] has a request's client, replica and level.
 
 use std::{
-    iter,
-    sync::{
-        Arc,
-        atomic::{AtomicUsize, Ordering},
-    },
+    net::IpAddr,
+    sync::{Arc, MutexGuard, PoisonError},
     time::Duration,
 };
 
 use axum::{
     extract::{FromRequestParts, Query},
-    http::{HeaderMap, HeaderName, HeaderValue, StatusCode, request::Parts},
+    http::{HeaderMap, HeaderName, StatusCode, request::Parts},
 };
 use serde::Deserialize;
 use tokio::{
@@ -20,9 +17,10 @@ use tokio::{
 };
 
 use super::{
-    access::{AccessRole, cookie},
-    answer::{self, SESSION},
+    access::{StudentAddress, cookie},
+    answer,
     news::{EventBatch, publish_events},
+    place_limits::{PlaceLimits, RunResource},
     problem::{HttpError, HttpResult},
 };
 use crate::{
@@ -30,29 +28,27 @@ use crate::{
         CausalContext, ClientSpec, Command, ConsistencyLevel, GuaranteeFallback, KeyOperation, OperationKind,
         ReadConsistency, RoutingPolicy, SessionGuarantee,
     },
-    base::{NodeId, SimDuration},
+    base::{ClientId, NodeId, SimDuration},
     check::run_history::RunOperation,
     classroom::{
-        participants::{Classroom, NAME_PREFIX, Participant, ParticipantClients},
+        participants::{Classroom, HttpSession, Participant, ParticipantClients, PlaceKind},
         phones::identity::find_participant,
     },
     lab::{ActorHandle, CallError, ClockMode, CommandSource, ExternalCall, PausedClockPolicy, Snapshot},
-    scenario::{
-        limits::{MAX_CLIENTS, MAX_KEY_LENGTH},
-        problem::nearest,
-    },
+    scenario::{limits::MAX_KEY_LENGTH, problem::nearest},
     sim::ClusterView,
 };
 
 #[derive(Debug)]
 pub(crate) struct ClusterService {
     handle: ActorHandle,
-    clock_mode: ClockMode,
+    pub(super) clock_mode: ClockMode,
     pub(crate) class: Arc<Classroom>,
     /// For `GET /events`.
     pub(super) events: watch::Sender<EventBatch>,
-    /// Sessions begun so far. No name is used twice, even after an undo.
-    sessions: AtomicUsize,
+    place_limits: std::sync::Mutex<PlaceLimits>,
+    /// Places begin and expire one at a time.
+    pub(super) admission_lock: Mutex<()>,
     /// `GET /history` replays the session for one request at a time.
     pub(super) replay_lock: Mutex<()>,
     /// Shared texts, because the log has each of them thousands of times.
@@ -74,6 +70,8 @@ pub(super) struct RequestOptions {
 pub(crate) struct RequestContext {
     client: ClientSpec,
     participant: Option<Arc<ParticipantClients>>,
+    /// As in [`StudentAddress`].
+    address: Option<IpAddr>,
     at: Option<NodeId>,
     level: Option<ConsistencyLevel>,
     /// Real time that the caller waits, also for a paused clock.
@@ -90,8 +88,6 @@ pub(crate) struct CompletedOperation {
 
 /// The client of requests without a name. It sends no causal context: its callers do not know what others have read.
 const ANYONE: &str = "anyone";
-/// This name in the header [`SESSION`] begins a session.
-const NEW_SESSION: &str = "new";
 /// `wait=SECONDS` (RFC 7240).
 const PREFER: HeaderName = HeaderName::from_static("prefer");
 
@@ -101,8 +97,12 @@ impl ClusterService {
         let command_sources =
             ["phone", "GET", "PUT", "PATCH", "DELETE"].map(|word| CommandSource::Key(word.into()));
         tokio::spawn(publish_events(handle.snapshots.clone(), events.clone()));
-        let (sessions, replay_lock) = (AtomicUsize::new(0), Mutex::default());
-        Self { handle, clock_mode, class, events, sessions, replay_lock, command_sources }
+        let (place_limits, admission_lock, replay_lock) = Default::default();
+        Self { handle, clock_mode, class, events, place_limits, admission_lock, replay_lock, command_sources }
+    }
+
+    pub(super) fn place_limits(&self) -> MutexGuard<'_, PlaceLimits> {
+        self.place_limits.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// A snapshot that includes every operation answered so far.
@@ -125,15 +125,20 @@ impl ClusterService {
             let detail = format!("A key has at most {MAX_KEY_LENGTH} characters, and no control characters.");
             return Err(HttpError::bad_request(detail, "Take another name."));
         }
-        let RequestContext { client, participant, at, level, max_wait, source } = request.clone();
+        let RequestContext { client, participant, address, at, level, max_wait, source } = request.clone();
         let operation = action.kind();
+        let is_new_key = || !self.snapshot().view.keys.iter().any(|known| **known == *key);
+        if address.is_some() && operation == OperationKind::Write && is_new_key() {
+            let mut limits = self.place_limits();
+            limits.check(address, RunResource::Key)?;
+            limits.spend(address, RunResource::Key);
+        }
         if let Some(level) = level {
             self.snapshot().view.settings.check_level(level, operation).map_err(|unfit| {
                 let advice = "Ask for another, or for none: the cluster has a level of its own.";
                 HttpError::bad_request(format!("That level cannot be: {unfit}."), advice)
             })?;
         }
-        let session = Some(Arc::clone(&client.name)).filter(|_| !client.policy.guarantees.is_empty());
         let when_paused = match self.clock_mode {
             ClockMode::OnRequest => PausedClockPolicy::Advance,
             ClockMode::WallClock if max_wait.is_none() && participant.is_none() => PausedClockPolicy::Reject,
@@ -159,10 +164,7 @@ impl ClusterService {
             }
             None => call.await?,
         };
-        let mut headers = answer::headers(&operation, &self.snapshot())?;
-        if let Some(name) = session.and_then(|name| HeaderValue::from_str(&name).ok()) {
-            headers.insert(SESSION, name);
-        }
+        let headers = answer::headers(&operation, &self.snapshot())?;
         Ok(CompletedOperation { operation, headers })
     }
 
@@ -174,24 +176,19 @@ impl ClusterService {
     /// Removes a former participant's client. While the screen shows the past the client stays, until another
     /// participant takes its name.
     pub(crate) async fn remove_client(&self, participant: &Participant) {
-        let snapshot = self.snapshot();
-        if let Some(client) = participant.client(&snapshot.view).filter(|_| !snapshot.is_in_past()) {
-            // The cluster refuses to remove its last client.
-            let _ =
-                self.handle.command(vec![Command::Leave(client)], CommandSource::Key("phone".into())).await;
+        if let Some(client) = participant.client(&self.snapshot().view) {
+            self.dismiss(client, participant.address, PlaceKind::Participant).await;
         }
     }
 
-    /// True if the cluster has no place for the client of one more phone.
-    pub(crate) async fn is_full(&self) -> bool {
-        let phones = self.class.state().present().count();
-        let is_full = |snapshot: &Snapshot| {
-            let clients = snapshot.view.active_clients();
-            let others = clients.filter(|(_, client)| !client.name.starts_with(NAME_PREFIX)).count();
-            phones + others >= MAX_CLIENTS
-        };
-        // A client may have left since the last snapshot.
-        is_full(&self.snapshot()) && is_full(&*self.fresh_snapshot().await)
+    /// Lets the client of a former place leave, unless the screen shows the past.
+    pub(super) async fn dismiss(&self, client: ClientId, address: Option<IpAddr>, kind: PlaceKind) {
+        self.place_limits().spend(address, RunResource::FormerClient(kind));
+        if !self.snapshot().is_in_past() {
+            let source = self.command_source(if kind == PlaceKind::Session { "session" } else { "phone" });
+            // The cluster refuses to remove its last client.
+            let _ = self.handle.command(vec![Command::Leave(client)], source).await;
+        }
     }
 
     /// Advances the clock of `laggard serve --when-asked`.
@@ -217,12 +214,13 @@ impl ClusterService {
             return Err(CallError::InPast.into());
         }
         let named = || options.client.or_else(|| cookie(&parts.headers, "client").map(str::to_owned));
-        let client = match (&phone, parts.headers.get(SESSION)) {
+        let address = parts.extensions.get::<StudentAddress>().and_then(|address| address.0);
+        let client = match (&phone, parts.extensions.get::<HttpSession>()) {
             // A phone speaks only for its participant.
             (Some(phone), _) => new_client(&phone.name, next_replica(&snapshot)),
-            (None, Some(name)) => self.session_client(name, &snapshot)?,
+            (None, Some(session)) => session_client(&session.name, next_replica(&snapshot)),
             (None, None) => match named() {
-                Some(_) if parts.extensions.get() == Some(&AccessRole::Student) => {
+                Some(_) if address.is_some() => {
                     let detail = "Only the teacher may speak for others.";
                     let advice = "Join by a name of your own: POST /join, and send the cookie that it gives.";
                     return Err(HttpError::new(StatusCode::FORBIDDEN, detail, advice));
@@ -234,6 +232,7 @@ impl ClusterService {
         Ok(RequestContext {
             client,
             participant: phone.map(|phone| phone.clients),
+            address,
             at: options.at.as_deref().map(|name| parse_replica(name, replicas())).transpose()?,
             level: options.level.as_deref().map(parse_level).transpose()?,
             max_wait: wait_preference(&parts.headers),
@@ -245,27 +244,6 @@ impl ClusterService {
         let mut known = self.command_sources.iter();
         let known = known.find(|source| matches!(source, CommandSource::Key(known) if **known == *word));
         known.cloned().unwrap_or_else(|| CommandSource::Key(word.into()))
-    }
-
-    /// The client of a session, old or new. It reads its own writes and never reads backwards.
-    fn session_client(&self, name: &HeaderValue, snapshot: &Snapshot) -> HttpResult<ClientSpec> {
-        let name = name.to_str().unwrap_or_default();
-        let exists = |name: &str| snapshot.view.active_clients().any(|(_, client)| *client.name == *name);
-        let name = if name == NEW_SESSION {
-            // Another client may have taken such a name.
-            let next = || format!("session{}", self.sessions.fetch_add(1, Ordering::Relaxed) + 1);
-            iter::repeat_with(next).find(|name| !exists(name)).unwrap_or_default()
-        } else if exists(name) {
-            name.to_owned()
-        } else {
-            let detail = "This session does not exist: it never began, or an undo removed it.";
-            let advice = "Begin a new one with Laggard-Session: new.";
-            return Err(HttpError::new(StatusCode::CONFLICT, detail, advice));
-        };
-        let mut client = new_client(&name, next_replica(snapshot));
-        client.policy.guarantees = vec![SessionGuarantee::ReadYourWrites, SessionGuarantee::MonotonicReads];
-        client.policy.when_unable = GuaranteeFallback::Redirect;
-        Ok(client)
     }
 }
 
@@ -304,6 +282,14 @@ impl FromRequestParts<Arc<ClusterService>> for RequestContext {
 fn new_client(name: &str, at: NodeId) -> ClientSpec {
     let mut client = ClientSpec::new(name, at);
     client.policy.route = RoutingPolicy::RoundRobin;
+    client
+}
+
+/// The client of a session reads its own writes and never reads backwards.
+fn session_client(name: &str, at: NodeId) -> ClientSpec {
+    let mut client = new_client(name, at);
+    client.policy.guarantees = vec![SessionGuarantee::ReadYourWrites, SessionGuarantee::MonotonicReads];
+    client.policy.when_unable = GuaranteeFallback::Redirect;
     client
 }
 

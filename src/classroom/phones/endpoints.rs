@@ -4,6 +4,7 @@
 use std::{convert::Infallible, sync::Arc};
 
 use axum::{
+    Extension,
     body::Bytes,
     extract::State,
     http::{HeaderMap, StatusCode, header},
@@ -22,11 +23,11 @@ use super::{
 };
 use crate::{
     action::KeyOperation,
-    classroom::{participants::JoinError, speaker_notes::SpeakerNotes},
+    classroom::speaker_notes::SpeakerNotes,
     lab::{Snapshot, format_typed},
-    scenario::limits::MAX_CLIENTS,
     serve::{
-        access::{TOKEN_COOKIE, cookie, random_token},
+        access::{StudentAddress, TOKEN_COOKIE, cookie, random_token},
+        admission,
         problem::{HttpError, HttpResult},
         resource::{json_error_text, json_response},
         service::{ClusterService, RequestContext},
@@ -92,6 +93,7 @@ pub(crate) struct JoinRequest {
 /// Adds a participant. A phone that has joined already keeps its name.
 pub(crate) async fn join(
     State(service): State<Arc<ClusterService>>,
+    Extension(address): Extension<StudentAddress>,
     headers: HeaderMap,
     body: Bytes,
 ) -> HttpResult {
@@ -100,10 +102,7 @@ pub(crate) async fn join(
         return Ok(json_response(&json!({"name": &*participant.name})));
     }
     let token = random_token()?;
-    if service.is_full().await {
-        return Err(JoinError::Full.into());
-    }
-    let name = service.class.join(&name, &token)?;
+    let name = admission::join(&service, address, &name, &token).await?;
     let cookie = format!("{TOKEN_COOKIE}={token}; Path=/; Max-Age=86400; HttpOnly; SameSite=Strict");
     Ok(([(header::SET_COOKIE, cookie)], json_response(&json!({"name": &*name}))).into_response())
 }
@@ -198,21 +197,4 @@ pub(crate) async fn follow(
         Some(Ok(Event::default().data(phone_state(&class, participant, &service.snapshot()).to_string())))
     });
     Sse::new(states).keep_alive(KeepAlive::default())
-}
-
-impl From<JoinError> for HttpError {
-    fn from(error: JoinError) -> Self {
-        match error {
-            JoinError::NoName => Self::bad_request("That is no name.", "Give letters or digits: ada."),
-            JoinError::Taken(free) => Self::new(
-                StatusCode::CONFLICT,
-                "Another participant has that name, or one that looks like it.",
-                format!("{free} is free."),
-            ),
-            JoinError::Full => {
-                let detail = format!("The class is full: {MAX_CLIENTS} take part at most.");
-                Self::new(StatusCode::INSUFFICIENT_STORAGE, detail, "Join when another participant has left.")
-            }
-        }
-    }
 }

@@ -236,6 +236,21 @@ fn who_is_taken_out_is_the_chosen_one_and_no_name_is_left_where_names_are_hidden
 }
 
 #[test]
+fn the_view_shows_every_place_and_a_crowded_address_but_no_secret() {
+    let mut stage = open();
+    for number in 0..6 {
+        let address = Some([10, 0, 0, 7].into());
+        stage.ui.class.begin_session(address, &format!("secret{number}"), &stage.snapshot().view);
+    }
+    let text = stage.text(120, 36);
+    assert!(["6 sessions", "10.0.0.7", "session6"].iter().all(|told| text.contains(told)), "{text}");
+    assert!(!text.contains("Nobody") && !text.contains("secret"), "{text}");
+    stage.keys("D");
+    let class = stage.ui.class.state();
+    assert!(class.session("secret5").is_none() && class.session("secret4").is_some());
+}
+
+#[test]
 fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same() {
     let mut stage = open();
     for name in ["1", "b", "c", "d", "e", "f", "g", "h", "i", "j", "2"] {

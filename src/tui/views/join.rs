@@ -14,8 +14,12 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::{
     action::Command,
-    classroom::participants::NameVisibility,
+    check::pluralize,
+    classroom::participants::{
+        ClassState, FEW_PLACES, NameVisibility, PlaceKind, client_named, count_by_address,
+    },
     lab::{ServerInfo, Snapshot},
+    scenario::limits::MAX_CLIENTS,
     sentences::Refusal,
     system::IS_WEB_PAGE,
     terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, Span, bold, cells, wrap},
@@ -32,7 +36,7 @@ pub(crate) use state::JoinViewState;
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
     dock: Dock::FullScreen,
-    draw: |paint, area, ui, _| draw(paint, area, ui),
+    draw,
     on_action: act,
     copy: |ui, _| Some(("the address".into(), ui.options.server.as_ref()?.join_url(ui.views.join.address))),
     ..ViewDefinition::DEFAULT
@@ -45,7 +49,7 @@ const MIN_ROWS_BELOW: u16 = 8;
 
 fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
     let class = ui.class.state();
-    let count = class.present().count();
+    let count = class.places().count();
     let state = &mut ui.views.join;
     let addresses = ui.options.server.as_ref()?.addresses.len();
     match action {
@@ -61,11 +65,17 @@ fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> 
             return Some(vec![Effect::Copy { what: "the admin code".into(), text: codes.admin.clone() }]);
         }
         Action::Delete => {
-            let Some(participant) = class.present().nth(count.checked_sub(state.selected + 1)?) else {
+            let Some(place) = class.places().nth(count.checked_sub(state.selected + 1)?) else {
                 return Some(ui.refuse_action("nobody has joined"));
             };
-            ui.class.take_out(&participant.name);
-            let client = participant.client(&snapshot.view).filter(|_| !snapshot.is_in_past());
+            let client = if let Some(participant) = class.by_token(place.secret) {
+                ui.class.take_out(place.name);
+                participant.client(&snapshot.view)
+            } else {
+                ui.class.end_session(place.name);
+                client_named(&snapshot.view, place.name)
+            };
+            let client = client.filter(|_| !snapshot.is_in_past());
             let leave = client.map(|client| request_from_key(action, vec![Command::Leave(client)]));
             return Some(leave.unwrap_or_default());
         }
@@ -74,8 +84,8 @@ fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> 
     Some(Vec::new())
 }
 
-fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui) {
-    let last = ui.class.state().present().count().saturating_sub(1);
+fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
+    let last = ui.class.state().places().count().saturating_sub(1);
     ui.views.join.selected = ui.views.join.selected.min(last);
     let Some(served) = ui.options.server.clone() else {
         let preset = ui.preset.as_deref().unwrap_or("PRESET");
@@ -98,7 +108,7 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui) {
     let keys = keys_text(ui, &served);
     let footer = cells(wrap(&keys, beside.0.width).len());
     paint.paragraph((beside.take_bottom(footer), 0), 0, &keys, ColourRole::Dim);
-    draw_participants(paint, &mut beside, &served, ui);
+    draw_participants(paint, &mut beside, &served, ui, snapshot);
 }
 
 /// Draws text and takes the rows that it needs.
@@ -156,17 +166,55 @@ fn keys_text(ui: &Ui, served: &ServerInfo) -> String {
         let number = ui.views.join.address % addresses + 1;
         format!("{}: next address ({number} of {addresses})", key(Action::Right))
     });
-    let people = (ui.class.state().present().count() > 0).then(|| {
+    let people = (ui.class.state().places().count() > 0).then(|| {
         let turns = if ui.class.state().names == NameVisibility::Hidden { "show" } else { "hide" };
         format!("{}: {turns} names   {}: take out the chosen one", key(Action::Names), key(Action::Delete))
     });
     [next, people].into_iter().flatten().collect::<Vec<_>>().join("   ")
 }
 
-/// The number of participants and their names, the newest first. If there are none, hints.
-fn draw_participants(paint: &mut Painter<'_>, rows: &mut RemainingArea, served: &ServerInfo, ui: &Ui) {
+/// "3 have joined, 2 sessions are open". There is at least one place.
+fn places_text(class: &ClassState) -> String {
+    let count = |kind| class.places().filter(|place| place.kind == kind).count();
+    let (participants, sessions) = (count(PlaceKind::Participant), count(PlaceKind::Session));
+    let joined = format!("{participants} {} joined", if participants == 1 { "has" } else { "have" });
+    let open = format!(
+        "{} {} open",
+        pluralize(sessions as u64, "session"),
+        if sessions == 1 { "is" } else { "are" }
+    );
+    match (participants, sessions) {
+        (_, 0) => joined,
+        (0, _) => open,
+        _ => format!("{joined}, {open}"),
+    }
+}
+
+/// The address with the most places, if it has more than a few: a router, or a program that takes them.
+fn crowd_text(class: &ClassState) -> Option<String> {
+    let counts = count_by_address(class.places()).into_iter();
+    let (count, address) = counts.filter_map(|(address, count)| Some((count, address?))).max()?;
+    (count > FEW_PLACES).then(|| format!("{count} of them come from {address}"))
+}
+
+/// The number of participants and sessions, and their names, the newest first. If there are none, hints.
+fn draw_participants(
+    paint: &mut Painter<'_>,
+    rows: &mut RemainingArea,
+    served: &ServerInfo,
+    ui: &Ui,
+    snapshot: &Snapshot,
+) {
     let class = ui.class.state();
-    let mut names: Vec<&str> = class.present().map(|participant| &*participant.name).collect();
+    if class.is_full(&snapshot.view) {
+        draw_wrapped(
+            paint,
+            rows,
+            &format!("All {MAX_CLIENTS} places for clients are taken."),
+            ColourRole::Stale,
+        );
+    }
+    let mut names: Vec<&str> = class.places().map(|place| place.name).collect();
     names.reverse();
     if served.codes.is_none() {
         let preset = ui.preset.as_deref().unwrap_or("PRESET");
@@ -182,8 +230,10 @@ fn draw_participants(paint: &mut Painter<'_>, rows: &mut RemainingArea, served: 
     if names.is_empty() {
         return;
     }
-    let verb = if names.len() == 1 { "has" } else { "have" };
-    draw_wrapped(paint, rows, &format!("{} {verb} joined", names.len()), ColourRole::Title);
+    draw_wrapped(paint, rows, &places_text(&class), ColourRole::Title);
+    if let Some(crowd) = crowd_text(&class) {
+        draw_wrapped(paint, rows, &crowd, ColourRole::Text);
+    }
     let widest = names.iter().map(|name| name.width()).max().unwrap_or(0) + 3;
     let columns = (usize::from(rows.0.width) / widest).max(1);
     // Column by column. The page with the selected participant is shown.

@@ -4,6 +4,6 @@
 pub(crate) struct JoinViewState {
     /// The index of the shown address. It may exceed the number of addresses.
     pub(crate) address: usize,
-    /// The index of the selected participant, the newest first.
+    /// The index of the selected participant or session, the newest first.
     pub(crate) selected: usize,
 }

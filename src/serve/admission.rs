@@ -1,0 +1,235 @@
+//! Gives places to participants and sessions, and ends them as [`PlaceLimits`](super::place_limits::PlaceLimits) decides.
+
+use std::{sync::Arc, time::Duration};
+
+use axum::{
+    Extension,
+    body::{Body, HttpBody as _},
+    extract::{Request, State},
+    http::{HeaderValue, StatusCode},
+    middleware::Next,
+    response::Response,
+};
+use futures_util::StreamExt as _;
+use tokio::{sync::MutexGuard, time::sleep};
+
+use super::{
+    access::{StudentAddress, TOKEN_COOKIE, cookie, random_token},
+    answer::SESSION,
+    place_limits::{BusyGuard, ClusterRoom, PlaceRefusal, REFILL_SECS},
+    problem::{HttpError, HttpResult},
+    service::ClusterService,
+};
+use crate::{
+    classroom::{
+        participants::{ClassPlace, HttpSession, JoinError, PlaceKind, client_named},
+        phones::identity::find_participant,
+    },
+    lab::{CallError, ClockMode},
+};
+
+/// This word in the header [`SESSION`] begins a session.
+const NEW_SESSION: &str = "new";
+
+/// Adds a participant, if there is a place.
+pub(crate) async fn join(
+    service: &ClusterService,
+    address: StudentAddress,
+    name: &str,
+    token: &str,
+) -> HttpResult<Arc<str>> {
+    let _turn = make_room(service, address, PlaceKind::Participant).await?;
+    let name = service.class.join_from(address.0, name, token)?;
+    service.place_limits().begin(token);
+    Ok(name)
+}
+
+/// Keeps a participant's place busy during a request, and as long as the stream of its page is open.
+pub(super) async fn track_participant(
+    State(service): State<Arc<ClusterService>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let token = cookie(request.headers(), TOKEN_COOKIE);
+    let token = token.filter(|token| service.class.state().by_token(token).is_some());
+    let guard = token.map(|token| service.place_limits().visit(token));
+    let response = next.run(request).await;
+    if guard.is_none() || response.body().size_hint().exact().is_some() {
+        return response;
+    }
+    // The closure owns the guard, so the guard ends with the stream.
+    response.map(|body| Body::from_stream(body.into_data_stream().inspect(move |_| _ = guard.as_ref())))
+}
+
+/// Puts the [`HttpSession`] of a request into its extensions, and the secret into the response.
+pub(super) async fn attach_session(
+    State(service): State<Arc<ClusterService>>,
+    Extension(address): Extension<StudentAddress>,
+    mut request: Request,
+    next: Next,
+) -> HttpResult {
+    let header = request.headers().get(SESSION).map(|header| header.to_str().unwrap_or_default().to_owned());
+    // A phone speaks only for its participant.
+    let (Some(header), None) = (header, find_participant(&service.class, request.headers())?) else {
+        return Ok(next.run(request).await);
+    };
+    if service.snapshot().is_in_past() {
+        return Err(CallError::InPast.into());
+    }
+    let (session, _guard) = if header == NEW_SESSION {
+        begin_session(&service, address).await?
+    } else {
+        resume_session(&service, &header)?
+    };
+    request.extensions_mut().insert(session.clone());
+    let mut response = next.run(request).await;
+    if header == NEW_SESSION && client_named(&service.snapshot().view, &session.name).is_none() {
+        // The request never reached the cluster.
+        service.class.end_session(&session.name);
+    } else if let Ok(secret) = HeaderValue::from_str(&session.secret) {
+        response.headers_mut().insert(SESSION, secret);
+    }
+    Ok(response)
+}
+
+/// Ends the places that nobody uses, until the task is dropped.
+pub(super) async fn expire_places(service: Arc<ClusterService>) {
+    loop {
+        sleep(Duration::from_secs(REFILL_SECS)).await;
+        let _turn = service.admission_lock.lock().await;
+        let class = service.class.state();
+        let expired = service.place_limits().advance(&class);
+        // With `--when-asked` the wall clock must change no answer. In the past no client can leave.
+        if service.clock_mode == ClockMode::WallClock && !service.snapshot().is_in_past() {
+            for place in expired {
+                end_place(&service, place).await;
+            }
+        }
+    }
+}
+
+async fn begin_session(
+    service: &ClusterService,
+    address: StudentAddress,
+) -> HttpResult<(HttpSession, BusyGuard)> {
+    let secret = random_token()?;
+    let _turn = make_room(service, address, PlaceKind::Session).await?;
+    let session = service.class.begin_session(address.0, &secret, &service.snapshot().view);
+    Ok((session, service.place_limits().begin(&secret)))
+}
+
+fn resume_session(service: &ClusterService, secret: &str) -> HttpResult<(HttpSession, BusyGuard)> {
+    let session = service.class.state().session(secret).cloned();
+    let session = session.filter(|session| client_named(&service.snapshot().view, &session.name).is_some());
+    let session = session.ok_or_else(|| {
+        let detail = "No session has that secret: it never began, it has ended, or an undo removed it.";
+        HttpError::new(StatusCode::CONFLICT, detail, "Begin a new one with Laggard-Session: new.")
+    })?;
+    Ok((session, service.place_limits().visit(secret)))
+}
+
+/// Ends another place if necessary. The free place is the caller's while it holds the guard.
+async fn make_room(
+    service: &ClusterService,
+    address: StudentAddress,
+    kind: PlaceKind,
+) -> HttpResult<MutexGuard<'_, ()>> {
+    let turn = service.admission_lock.lock().await;
+    let class = service.class.state();
+    // A client may have left since the last snapshot.
+    let is_full =
+        class.is_full(&service.snapshot().view) && class.is_full(&service.fresh_snapshot().await.view);
+    let room = if is_full { ClusterRoom::Full } else { ClusterRoom::Free };
+    let displaced = service.place_limits().make_room(&class, (address.0, kind), room)?;
+    if let Some(place) = displaced {
+        end_place(service, place).await;
+    }
+    Ok(turn)
+}
+
+async fn end_place(service: &ClusterService, place: ClassPlace<'_>) {
+    match place.kind {
+        PlaceKind::Participant => {
+            let Some(participant) = service.class.state().by_token(place.secret).cloned() else { return };
+            service.class.leave(place.secret);
+            service.remove_client(&participant).await;
+        }
+        PlaceKind::Session => {
+            service.class.end_session(place.name);
+            // Its first request may still be on its way to the cluster.
+            if let Some(client) = client_named(&service.fresh_snapshot().await.view, place.name) {
+                service.dismiss(client, place.address, PlaceKind::Session).await;
+            }
+        }
+    }
+}
+
+impl From<JoinError> for HttpError {
+    fn from(error: JoinError) -> Self {
+        match error {
+            JoinError::NoName => Self::bad_request("That is no name.", "Give letters or digits: ada."),
+            JoinError::Taken(free) => Self::new(
+                StatusCode::CONFLICT,
+                "Another participant has that name, or one that looks like it.",
+                format!("{free} is free."),
+            ),
+            JoinError::Full => PlaceRefusal::ClassFull.into(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::{Router, middleware::from_fn_with_state, routing::get};
+    use hyper::service::Service as _;
+    use hyper_util::service::TowerToHyperService;
+
+    use super::*;
+    use crate::{
+        lab::{ClockState, LaboratoryOptions, StaleReadAction, spawn},
+        scenario::Scenario,
+        serve::routes,
+    };
+
+    #[tokio::test(start_paused = true)]
+    async fn an_idle_session_ends_with_its_client_and_an_open_page_keeps_its_place() {
+        let scenario = Scenario::find("user-profile").expect("a preset");
+        let (seed, first_stale_read) = (scenario.seed, StaleReadAction::Ignore);
+        let (handle, _task) =
+            spawn(scenario.into(), LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running });
+        let service = Arc::new(ClusterService::new(handle, ClockMode::WallClock, Arc::default()));
+        tokio::spawn(expire_places(Arc::clone(&service)));
+        let routes = Router::new()
+            .route(
+                "/kv/{key}",
+                get(routes::get).layer(from_fn_with_state(Arc::clone(&service), attach_session)),
+            )
+            .route(
+                "/class",
+                get(async || Body::from_stream(tokio_stream::pending::<Result<String, axum::Error>>())),
+            )
+            .layer(from_fn_with_state(Arc::clone(&service), track_participant))
+            .with_state(Arc::clone(&service));
+        let (routes, address) =
+            (TowerToHyperService::new(routes), StudentAddress(Some([10, 0, 0, 1].into())));
+        let ask = async |path: &str, name: &str, value: &str| {
+            let request = Request::get(path).header(name, value).extension(address).body(Body::empty());
+            routes.call(request.expect("a request")).await.expect("an answer")
+        };
+        let places_after = async |hours: u64| {
+            sleep(Duration::from_secs(hours * 3_600)).await;
+            service.class.state().places().map(|place| place.name.to_owned()).collect::<Vec<_>>()
+        };
+        for name in ["ada", "ben"] {
+            join(&service, address, name, name).await.expect("a place");
+        }
+        let page = ask("/class", "cookie", "laggard=ada").await;
+        ask("/kv/user123.profile", "laggard-session", "new").await;
+        assert_eq!(places_after(0).await, ["session1", "@ada", "@ben"]);
+        assert_eq!(places_after(1).await, ["@ada", "@ben"]);
+        assert_eq!(client_named(&service.fresh_snapshot().await.view, "session1"), None);
+        assert_eq!(places_after(3).await, ["@ada"]);
+        drop(page);
+        assert!(places_after(4).await.is_empty());
+    }
+}

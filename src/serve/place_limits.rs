@@ -1,0 +1,310 @@
+//! Decides who gets a place, and which places end. It reads no clock: [`PlaceLimits::advance`] tells it the time.
+//!
+//! Nothing tells sixty phones behind one router from one program that drops its cookies. But a phone comes back with its
+//! secret at once, and a flood does not. So an address may take many places, and keeps only a few that it does not use.
+
+use std::{cmp::Reverse, collections::BTreeMap, net::IpAddr, sync::Arc};
+
+use axum::http::StatusCode;
+
+use super::problem::HttpError;
+use crate::{
+    classroom::participants::{ClassPlace, ClassState, FEW_PLACES, PlaceKind, count_by_address},
+    scenario::limits::MAX_CLIENTS,
+};
+
+/// Of each kind, for one address: a class behind one router.
+const MAX_PLACES: usize = 100;
+/// After this time an unused place ends, unless it is among the newest [`FEW_PLACES`] of its address.
+const UNUSED_SECS: u64 = 2 * 60;
+/// After this time without a request a newcomer may take the place, if there is no other.
+const IDLE_SECS: u64 = 10 * 60;
+const SESSION_SECS: u64 = 30 * 60;
+/// A phone may sleep through a whole lecture.
+const PARTICIPANT_SECS: u64 = 3 * 60 * 60;
+/// An address that has used up a [`RunResource`] gets one more after this time.
+pub(super) const REFILL_SECS: u64 = 10;
+
+#[derive(Debug, Default)]
+pub(super) struct PlaceLimits {
+    /// Seconds since the server began.
+    now: u64,
+    /// By secret.
+    activity: BTreeMap<String, PlaceActivity>,
+    spent: BTreeMap<(IpAddr, RunResource), u32>,
+}
+
+/// A run never gets these back, and has 10,000 of each.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum RunResource {
+    /// A client that has left stays in the history.
+    FormerClient(PlaceKind),
+    Key,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum PlaceRefusal {
+    /// The address uses [`MAX_PLACES`] of this kind.
+    AddressFull,
+    ClassFull,
+    Exhausted(RunResource),
+}
+
+/// Whether the cluster can take one more client.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum ClusterRoom {
+    Free,
+    Full,
+}
+
+/// A place is busy while a request or an open page holds this.
+#[derive(Debug, Clone, Default)]
+pub(super) struct BusyGuard(Arc<()>);
+
+#[derive(Debug)]
+struct PlaceActivity {
+    last_seen: u64,
+    /// True once its secret has come back.
+    is_used: bool,
+    guard: BusyGuard,
+}
+
+/// The first gives way first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum PlaceUsage {
+    Unused,
+    Idle,
+    Active,
+}
+
+impl PlaceLimits {
+    /// Notes a new place.
+    pub(super) fn begin(&mut self, secret: &str) -> BusyGuard {
+        let guard = BusyGuard::default();
+        let activity = PlaceActivity { last_seen: self.now, is_used: false, guard: guard.clone() };
+        self.activity.insert(secret.to_owned(), activity);
+        guard
+    }
+
+    /// Notes a request with the secret of a place.
+    pub(super) fn visit(&mut self, secret: &str) -> BusyGuard {
+        let guard = self.activity.get(secret).map(|activity| activity.guard.clone()).unwrap_or_default();
+        let activity = PlaceActivity { last_seen: self.now, is_used: true, guard: guard.clone() };
+        self.activity.insert(secret.to_owned(), activity);
+        guard
+    }
+
+    /// The place that must end before a newcomer gets one, if any must.
+    pub(super) fn make_room<'a>(
+        &self,
+        class: &'a ClassState,
+        (address, kind): (Option<IpAddr>, PlaceKind),
+        room: ClusterRoom,
+    ) -> Result<Option<ClassPlace<'a>>, PlaceRefusal> {
+        self.check(address, RunResource::FormerClient(kind))?;
+        let own = || class.places().filter(|place| place.address == address && place.kind == kind);
+        let is_spare = |place: &ClassPlace<'_>| self.usage(place).0 != PlaceUsage::Active;
+        if address.is_some() && own().count() >= MAX_PLACES {
+            let spare = own().filter(is_spare).min_by_key(|place| self.usage(place));
+            return spare.map(Some).ok_or(PlaceRefusal::AddressFull);
+        }
+        if room == ClusterRoom::Free {
+            return Ok(None);
+        }
+        // The address with the most places gives one up.
+        let counts = count_by_address(class.places());
+        let fair_share = FEW_PLACES.max(counts.get(&address).map_or(1, |count| count + 1));
+        let candidates =
+            class.places().filter(|place| is_spare(place) || counts[&place.address] > fair_share);
+        let first = candidates.min_by_key(|place| (Reverse(counts[&place.address]), self.usage(place)));
+        first.map(Some).ok_or(PlaceRefusal::ClassFull)
+    }
+
+    /// An error if the address has used up its share of the resource.
+    pub(super) fn check(&self, address: Option<IpAddr>, resource: RunResource) -> Result<(), PlaceRefusal> {
+        let share = if resource == RunResource::Key { 1_000 } else { 100 };
+        let spent = address.and_then(|address| self.spent.get(&(address, resource)));
+        if spent.is_some_and(|spent| *spent >= share) {
+            Err(PlaceRefusal::Exhausted(resource))
+        } else {
+            Ok(())
+        }
+    }
+
+    pub(super) fn spend(&mut self, address: Option<IpAddr>, resource: RunResource) {
+        if let Some(address) = address {
+            *self.spent.entry((address, resource)).or_default() += 1;
+        }
+    }
+
+    /// Lets [`REFILL_SECS`] pass. Returns the places that have expired.
+    pub(super) fn advance<'a>(&mut self, class: &'a ClassState) -> Vec<ClassPlace<'a>> {
+        self.now += REFILL_SECS;
+        self.spent.retain(|_, spent| {
+            *spent -= 1;
+            *spent > 0
+        });
+        let mut before = std::mem::take(&mut self.activity);
+        let mut unused: BTreeMap<IpAddr, usize> = BTreeMap::new();
+        let mut places: Vec<ClassPlace<'a>> = class.places().collect();
+        places.reverse();
+        places.retain(|place| {
+            // A place from before a restart has no activity yet.
+            let restored =
+                || PlaceActivity { last_seen: self.now, is_used: true, guard: BusyGuard::default() };
+            let mut activity = before.remove(place.secret).unwrap_or_else(restored);
+            if activity.is_busy() {
+                activity.last_seen = self.now;
+            }
+            let mut lifetime = if place.kind == PlaceKind::Session { SESSION_SECS } else { PARTICIPANT_SECS };
+            if let Some(address) = place.address.filter(|_| !activity.is_used) {
+                let newer = unused.entry(address).or_default();
+                if *newer >= FEW_PLACES {
+                    lifetime = UNUSED_SECS;
+                }
+                *newer += 1;
+            }
+            let has_expired = self.now - activity.last_seen > lifetime;
+            self.activity.insert(place.secret.to_owned(), activity);
+            has_expired
+        });
+        places
+    }
+
+    /// Also the time of the last request.
+    fn usage(&self, place: &ClassPlace<'_>) -> (PlaceUsage, u64) {
+        match self.activity.get(place.secret).filter(|activity| !activity.is_busy()) {
+            None => (PlaceUsage::Active, u64::MAX),
+            Some(it) if !it.is_used => (PlaceUsage::Unused, it.last_seen),
+            Some(it) if self.now - it.last_seen > IDLE_SECS => (PlaceUsage::Idle, it.last_seen),
+            Some(it) => (PlaceUsage::Active, it.last_seen),
+        }
+    }
+}
+
+impl PlaceActivity {
+    fn is_busy(&self) -> bool {
+        Arc::strong_count(&self.guard.0) > 1
+    }
+}
+
+impl From<PlaceRefusal> for HttpError {
+    fn from(refusal: PlaceRefusal) -> Self {
+        let (detail, advice) = match refusal {
+            PlaceRefusal::AddressFull => (
+                format!("Your address uses {MAX_PLACES} places already."),
+                "Go on with a place that you have, or ask again when another one has ended.",
+            ),
+            PlaceRefusal::ClassFull => (
+                format!("The class is full: {MAX_CLIENTS} take part at most."),
+                "Ask again when another participant has left.",
+            ),
+            PlaceRefusal::Exhausted(RunResource::FormerClient(_)) => {
+                return Self::too_many_requests(
+                    REFILL_SECS,
+                    "Too many clients from your address came and went.",
+                );
+            }
+            PlaceRefusal::Exhausted(RunResource::Key) => {
+                return Self::too_many_requests(REFILL_SECS, "Too many new keys came from your address.");
+            }
+        };
+        Self::new(StatusCode::INSUFFICIENT_STORAGE, detail, advice)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::ops::Range;
+
+    use super::*;
+    use crate::classroom::participants::Classroom;
+
+    /// Phones are numbers, and so are their names and secrets.
+    #[derive(Default)]
+    struct TestClass {
+        class: Classroom,
+        limits: PlaceLimits,
+    }
+
+    fn address(host: u8) -> IpAddr {
+        [10, 0, 0, host].into()
+    }
+
+    impl TestClass {
+        fn join(&mut self, host: u8, phones: Range<usize>) {
+            for phone in phones.map(|phone| phone.to_string()) {
+                self.class.join_from(Some(address(host)), &phone, &phone).expect("a place");
+                self.limits.begin(&phone);
+            }
+        }
+
+        fn visit(&mut self, phones: Range<usize>) -> Vec<BusyGuard> {
+            phones.map(|phone| self.limits.visit(&phone.to_string())).collect()
+        }
+
+        fn gives_way(&self, host: u8, room: ClusterRoom) -> Result<Option<usize>, PlaceRefusal> {
+            let class = self.class.state();
+            let place = self.limits.make_room(&class, (Some(address(host)), PlaceKind::Participant), room)?;
+            Ok(place.map(|place| place.secret.parse().expect("a number")))
+        }
+
+        /// Returns the number of places that remain.
+        fn wait(&mut self, seconds: u64) -> usize {
+            for _ in 0..=seconds / REFILL_SECS {
+                let class = self.class.state();
+                self.limits.advance(&class).iter().for_each(|place| self.class.leave(place.secret));
+            }
+            self.class.state().places().count()
+        }
+    }
+
+    #[test]
+    fn an_address_keeps_the_places_that_it_uses_and_a_few_more() {
+        let mut test = TestClass::default();
+        test.join(1, 0..MAX_PLACES);
+        let open_pages = test.visit(0..10);
+        test.visit(10..60);
+        assert_eq!(test.gives_way(1, ClusterRoom::Free), Ok(Some(60)));
+        assert_eq!(test.wait(UNUSED_SECS), 60 + FEW_PLACES);
+        assert_eq!(test.wait(PARTICIPANT_SECS), 10);
+        drop(open_pages);
+        assert_eq!(test.wait(PARTICIPANT_SECS), 0);
+    }
+
+    #[test]
+    fn a_full_address_waits_for_an_idle_place_and_other_addresses_do_not() {
+        let mut test = TestClass::default();
+        test.join(1, 0..MAX_PLACES);
+        test.visit(0..MAX_PLACES);
+        assert_eq!(test.gives_way(1, ClusterRoom::Free), Err(PlaceRefusal::AddressFull));
+        assert_eq!(test.gives_way(2, ClusterRoom::Free), Ok(None));
+        let _open_pages = test.visit(0..7);
+        test.wait(IDLE_SECS);
+        assert_eq!(test.gives_way(1, ClusterRoom::Free), Ok(Some(7)));
+    }
+
+    #[test]
+    fn in_a_full_class_the_largest_crowd_gives_way() {
+        let mut test = TestClass::default();
+        test.join(1, 0..FEW_PLACES);
+        let _few = test.visit(0..FEW_PLACES);
+        assert_eq!(test.gives_way(9, ClusterRoom::Full), Err(PlaceRefusal::ClassFull));
+        test.join(2, 10..20);
+        test.join(3, 20..40);
+        let _many = test.visit(10..40);
+        assert_eq!(test.gives_way(9, ClusterRoom::Full), Ok(Some(20)));
+        assert_eq!(test.gives_way(3, ClusterRoom::Full), Err(PlaceRefusal::ClassFull));
+    }
+
+    #[test]
+    fn an_address_that_joins_and_leaves_without_end_is_slowed_down() {
+        let mut test = TestClass::default();
+        let resource = RunResource::FormerClient(PlaceKind::Participant);
+        (0..100).for_each(|_| test.limits.spend(Some(address(1)), resource));
+        assert_eq!(test.gives_way(1, ClusterRoom::Free), Err(PlaceRefusal::Exhausted(resource)));
+        assert_eq!(test.gives_way(2, ClusterRoom::Free), Ok(None));
+        test.wait(0);
+        assert_eq!(test.gives_way(1, ClusterRoom::Free), Ok(None));
+    }
+}
