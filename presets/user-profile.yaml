@@ -7,6 +7,7 @@
 
 title: A user's profile, by curl
 about: A profile is written over HTTP, the cluster says OK, and the next request is answered by a replica that has not heard of it.
+phones: shared            # requests from outside are the point, also during the story
 seed: 1
 
 cluster:

@@ -4,6 +4,7 @@
 mod actor;
 mod awaited_event;
 pub mod chart;
+mod class_copy;
 mod command_log;
 mod command_replay;
 mod command_timing;
@@ -43,6 +44,7 @@ pub use crate::{
 };
 pub use actor::{ActorHandle, spawn, spawn_with_journal};
 pub use awaited_event::{ANOMALY_SEARCH_LIMIT, AwaitedEvent};
+pub use class_copy::{CopyCall, CopyOperation};
 pub use command_log::SharedCommandLog;
 pub use comparison::CompareWith;
 pub use events::{MAX_EVENTS, TimelineMarkers};
@@ -56,7 +58,8 @@ pub use journal::{
     writer::JournalWriter,
 };
 pub use laboratory::{
-    ExternalCall, Laboratory, LaboratoryOptions, PausedClockPolicy, RequestResult, StaleReadAction,
+    CallerKind, ExternalCall, Laboratory, LaboratoryOptions, PausedClockPolicy, RequestResult,
+    StaleReadAction,
 };
 pub use link::{LinkError, RunLink};
 pub use narrate::{EventCategory, EventLine, Narrator};

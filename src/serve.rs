@@ -16,6 +16,7 @@
 //!   history       the whole run, in the formats of exports
 //!   metrics       the run in numbers
 //!     service       runs the operations of all these in the laboratory
+//!       story         what a class may do while the screen tells a story; each participant's own key
 //!       answer        an operation as headers, or as an error
 //!       problem       the shape of every error
 //! ```
@@ -42,6 +43,7 @@ pub(crate) mod resource;
 mod routes;
 mod server;
 pub(crate) mod service;
+mod story;
 
 pub use access::parse_join_code;
 pub use address::{listen, parse_address};

@@ -1,7 +1,7 @@
 //! The students who take part by phone, and what the screen has asked and shown them.
 //!
 //! The screen and the HTTP server share one [`Classroom`]. The simulation does not know it: a participant who reads or writes
-//! is a client of the cluster like any other.
+//! is a client of the cluster like any other. Only in a story does a copy of the run answer (`src/lab/class_copy.rs`).
 //!
 //! ```text
 //! phone  ── join, vote ──────────▶ Classroom ── names, votes ─────────────────▶ screen
@@ -22,7 +22,7 @@ use tokio::sync::watch;
 
 use crate::{
     base::{ClientId, SimTime},
-    scenario::{PredictionChoice, limits::MAX_CLIENTS},
+    scenario::{PredictionChoice, file::PhoneAccess, limits::MAX_CLIENTS},
     sim::ClusterView,
 };
 pub use names::{NAME_PREFIX, is_name_char};
@@ -62,6 +62,7 @@ pub struct ScreenSummary {
     /// The sentence of the lesson.
     pub said: Option<Arc<str>>,
     pub is_paused: bool,
+    pub phones: PhoneAccess,
     /// The timeline's generation.
     pub generation: u64,
 }
@@ -76,6 +77,8 @@ pub struct Participant {
     pub status: ParticipantStatus,
     /// Index of the chosen answer.
     pub vote: Option<usize>,
+    /// The last acknowledged write to the participant's own key. The run does not hold that key.
+    pub own_value: Option<String>,
     /// Secret from the participant's cookie.
     pub(super) token: Arc<str>,
     /// As [`ClassPlace::address`].
@@ -184,6 +187,7 @@ impl Classroom {
                     number: class.joined,
                     status: ParticipantStatus::Here,
                     vote: None,
+                    own_value: None,
                     token: token.into(),
                     address,
                 });
@@ -321,6 +325,14 @@ impl Classroom {
             voter.is_some_and(|participant| participant.vote.replace(choice) != Some(choice))
         });
         is_valid
+    }
+
+    /// Keeps the value of the own key of the participant with this number. `None`: a deletion.
+    pub fn keep_own_value(&self, number: u32, value: Option<String>) {
+        self.change(|class| {
+            let owner = class.participants.iter_mut().find(|participant| participant.number == number);
+            owner.map(|owner| owner.own_value = value).is_some()
+        });
     }
 
     /// Tells followers if `change` returns true.

@@ -27,7 +27,7 @@ use crate::{
 };
 
 use super::{
-    CallError, ClockState, CommandSource, ExternalCall, JournalFile, JournalWriter, Laboratory,
+    CallError, ClockState, CommandSource, CopyCall, ExternalCall, JournalFile, JournalWriter, Laboratory,
     LaboratoryOptions, LaboratoryRequest, SavedRun, Snapshot, Speed, StatePart, laboratory::PendingCall,
 };
 
@@ -50,6 +50,7 @@ type CallAnswer = (Responder<RunOperation>, Option<RunPosition>, Result<RunOpera
 #[derive(Debug)]
 enum ActorMessage {
     Call(ExternalCall, Responder<RunOperation>),
+    CopyCall(CopyCall, Responder<RunOperation>),
     Commands(Vec<Command>, CommandSource, Responder<()>),
     FreshSnapshot(Responder<()>),
     AppendJournal(Responder<()>),
@@ -67,6 +68,11 @@ impl ActorHandle {
     /// Performs one operation of a client and waits for its answer, as long as that takes at the speed of the clock.
     pub async fn call(&self, call: ExternalCall) -> Result<RunOperation, CallError> {
         self.ask(|responder| ActorMessage::Call(call, responder)).await
+    }
+
+    /// Performs one operation in a copy of the run. The answer comes at once.
+    pub async fn call_copy(&self, call: CopyCall) -> Result<RunOperation, CallError> {
+        self.ask(|responder| ActorMessage::CopyCall(call, responder)).await
     }
 
     /// Gives commands, also while the clock stands.
@@ -333,6 +339,10 @@ impl Actor {
                     Err(why) => self.answers.push((responder, None, Err(why))),
                 }
                 self.client_count() != clients
+            }
+            ActorMessage::CopyCall(call, responder) => {
+                self.answers.push((responder, self.laboratory.answer_from_copy(call)));
+                false
             }
             ActorMessage::Commands(commands, cause, responder) => {
                 let result =

@@ -23,7 +23,7 @@ mod travel;
 mod tests;
 
 pub(super) use external_calls::PendingCall;
-pub use external_calls::{ExternalCall, PausedClockPolicy};
+pub use external_calls::{CallerKind, ExternalCall, PausedClockPolicy};
 pub(super) use state::StoryProgress;
 pub use state::{Laboratory, LaboratoryOptions, StaleReadAction};
 

@@ -14,7 +14,7 @@ use crate::{
     },
     data::{KeyState, VersionVector},
     protocol::MessageKind,
-    scenario::{Scenario, StepAction},
+    scenario::{Scenario, StepAction, file::PhoneAccess},
     sim::{ClusterView, DropReason, EventKind, Fact},
 };
 
@@ -206,6 +206,8 @@ pub struct ScriptView {
     pub claim_result: Option<(String, bool)>,
     /// The user has changed this run, so the sentences of the script may be wrong for it.
     pub changed_by_user: bool,
+    /// What phones may change at this moment.
+    pub phones: PhoneAccess,
 }
 
 const DROP_VISIBLE_TIME: SimDuration = SimDuration::millis(800);

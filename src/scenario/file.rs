@@ -28,7 +28,7 @@ pub use condition::{
     Bounds, ConditionConfig, ConditionFields, ConvergenceDeadline, ConvergenceState, ExactOrBounds,
     ExpectedSiblings, ExpectedStaleness, LastKeyword, TimeToConsistency, VersionLag,
 };
-pub use lesson::{GoalConfig, Lesson};
+pub use lesson::{GoalConfig, Lesson, PhoneAccess};
 pub use line::to_inline_yaml;
 pub use network::{
     DistributionConfig, EmpiricalDistribution, Exponential, LatencyConfig, LinkConfig, Lognormal,
@@ -58,6 +58,8 @@ pub struct Preset {
     pub about: Option<String>,
     /// What makes it a lesson of the course. Default: it is none.
     pub lesson: Option<Lesson>,
+    /// What the phones of a class may change while the screen tells the script. Default: `own_key`.
+    pub phones: Option<PhoneAccess>,
     /// The number that all chance in the simulation follows from: same seed, same run. Default: 0.
     pub seed: Option<u64>,
     /// The key that the screen shows first. Default: the first key that the data, the script or the workload names; `x`

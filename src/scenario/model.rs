@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use super::{file::Lesson, what_if::PresetChange};
 use serde::{Deserialize, Serialize};
 
+use super::{file::{Lesson, PhoneAccess}, what_if::PresetChange};
 use crate::{
     action::{ClientSpec, ClusterSettings, Command, Condition},
     base::{ClientId, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime},
@@ -24,6 +24,8 @@ pub struct Scenario {
     pub lesson: Option<Arc<Lesson>>,
     /// What to bring about after the lesson.
     pub goal: Option<Arc<Goal>>,
+    /// Applies while the screen tells the script.
+    pub phones: PhoneAccess,
     pub seed: Seed,
     /// The key that the screen shows first.
     pub focus: KeyId,
@@ -222,6 +224,7 @@ impl Scenario {
             about: String::new(),
             lesson: None,
             goal: None,
+            phones: PhoneAccess::default(),
             seed: Seed(42),
             focus: KeyId(0),
             replicas: (0..count).map(replica).collect(),

@@ -22,6 +22,12 @@ pub enum CallError {
     /// After an undo, for instance.
     #[error("The screen plays its session again. Nothing was done.")]
     Replaying,
+    /// The request was meant for the run before the story.
+    #[error("A story has just begun on the screen. Nothing was done.")]
+    StoryBegan,
+    /// A copy of the run gave up.
+    #[error("The cluster gave no answer.")]
+    NoAnswer,
     /// The operation goes on when the clock does.
     #[error("The cluster was paused before the answer came. The operation goes on when the clock does.")]
     PausedDuringCall,
@@ -63,10 +69,10 @@ impl CallError {
             Self::ClockPaused => {
                 "Let it run (the space bar on its screen), then ask again; or wait for it, with the header Prefer: wait=60."
             }
-            Self::Replaying => "Ask again in a moment.",
+            Self::Replaying | Self::StoryBegan => "Ask again in a moment.",
             Self::InvalidText => "Use visible text on one line. Pasted text may hide U+FEFF or U+2028.",
             Self::DiskFull(_) => "Free some space on the disk of the server, then ask again.",
-            Self::PausedDuringCall | Self::Forgotten | Self::NotKept => {
+            Self::PausedDuringCall | Self::Forgotten | Self::NoAnswer | Self::NotKept => {
                 unknown_outcome_advice(OperationKind::Write)
             }
             Self::Reverted => "Ask again: the request then belongs to the present run.",

@@ -59,6 +59,15 @@ pub(crate) fn headers(operation: &RunOperation, snapshot: &Snapshot) -> Result<H
     Ok(headers)
 }
 
+/// As [`headers`], for an operation in a copy of the run. Its client and its writes mean nothing to a later request.
+pub(super) fn copy_headers(operation: &RunOperation, snapshot: &Snapshot) -> Result<HeaderMap, HttpError> {
+    let all = headers(operation, snapshot)?;
+    Ok([REPLICA, TOOK]
+        .into_iter()
+        .filter_map(|name| all.get(&name).cloned().map(|value| (name, value)))
+        .collect())
+}
+
 /// The writes that were made or found, by their names on the screen.
 fn version(operation: &RunOperation) -> Option<String> {
     let names: Vec<String> = operation.versions().iter().map(|version| version.id.to_string()).collect();
@@ -106,10 +115,14 @@ pub(super) fn timeout_error(after: Duration, operation: OperationKind) -> HttpEr
 impl From<CallError> for HttpError {
     fn from(error: CallError) -> Self {
         let status = match &error {
-            CallError::InPast | CallError::ClockPaused | CallError::Replaying | CallError::Closed => {
+            CallError::InPast
+            | CallError::ClockPaused
+            | CallError::Replaying
+            | CallError::StoryBegan
+            | CallError::Closed => {
                 return Self::temporary(error.to_string(), error.advice());
             }
-            CallError::PausedDuringCall | CallError::Forgotten => StatusCode::GATEWAY_TIMEOUT,
+            CallError::PausedDuringCall | CallError::Forgotten | CallError::NoAnswer => StatusCode::GATEWAY_TIMEOUT,
             CallError::InvalidText => StatusCode::BAD_REQUEST,
             CallError::DiskFull(_) => StatusCode::INSUFFICIENT_STORAGE,
             CallError::NotKept => StatusCode::INTERNAL_SERVER_ERROR,

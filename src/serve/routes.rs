@@ -29,7 +29,7 @@ pub(super) async fn get(
     request: RequestContext,
     request_headers: HeaderMap,
 ) -> HttpResult {
-    let CompletedOperation { operation, headers } =
+    let CompletedOperation { operation, headers, .. } =
         service.run_operation(&request, &resource.key, KeyOperation::Read).await?;
     // A 404 has the headers, too: the empty answer may be a stale one.
     let response = resource.to_response(operation.versions()).unwrap_or_else(HttpError::into_response);

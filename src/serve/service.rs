@@ -22,6 +22,7 @@ use super::{
     news::{EventBatch, publish_events},
     place_limits::{PlaceLimits, RunResource},
     problem::{HttpError, HttpResult},
+    story::{self, Caller},
 };
 use crate::{
     action::{
@@ -32,9 +33,12 @@ use crate::{
     check::run_history::RunOperation,
     classroom::{
         participants::{Classroom, HttpSession, Participant, ParticipantClients, PlaceKind},
-        phones::identity::find_participant,
+        phones::{copy_operations::CopyOperations, identity::find_participant},
     },
-    lab::{ActorHandle, CallError, ClockMode, CommandSource, ExternalCall, PausedClockPolicy, Snapshot},
+    lab::{
+        ActorHandle, CallError, CallerKind, ClockMode, CommandSource, CopyCall, CopyOperation, ExternalCall,
+        PausedClockPolicy, Snapshot,
+    },
     scenario::{limits::MAX_KEY_LENGTH, problem::nearest},
     sim::ClusterView,
 };
@@ -44,6 +48,7 @@ pub(crate) struct ClusterService {
     handle: ActorHandle,
     pub(super) clock_mode: ClockMode,
     pub(crate) class: Arc<Classroom>,
+    pub(crate) copy_operations: CopyOperations,
     /// For `GET /events`.
     pub(super) events: watch::Sender<EventBatch>,
     place_limits: std::sync::Mutex<PlaceLimits>,
@@ -77,6 +82,7 @@ pub(crate) struct RequestContext {
     /// Real time that the caller waits, also for a paused clock.
     max_wait: Option<Duration>,
     source: CommandSource,
+    caller: Caller,
 }
 
 /// A successful operation with its response headers.
@@ -84,6 +90,14 @@ pub(crate) struct RequestContext {
 pub(crate) struct CompletedOperation {
     pub(crate) operation: RunOperation,
     pub(super) headers: HeaderMap,
+    pub(crate) place: OperationPlace,
+}
+
+/// Where an operation took place.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum OperationPlace {
+    Run,
+    Copy,
 }
 
 /// The client of requests without a name. It sends no causal context: its callers do not know what others have read.
@@ -97,8 +111,8 @@ impl ClusterService {
         let command_sources =
             ["phone", "GET", "PUT", "PATCH", "DELETE"].map(|word| CommandSource::Key(word.into()));
         tokio::spawn(publish_events(handle.snapshots.clone(), events.clone()));
-        let (place_limits, admission_lock, replay_lock) = Default::default();
-        Self { handle, clock_mode, class, events, place_limits, admission_lock, replay_lock, command_sources }
+        let (copy_operations, place_limits, admission_lock, replay_lock) = Default::default();
+        Self { handle, clock_mode, class, copy_operations, events, place_limits, admission_lock, replay_lock, command_sources }
     }
 
     pub(super) fn place_limits(&self) -> MutexGuard<'_, PlaceLimits> {
@@ -125,19 +139,25 @@ impl ClusterService {
             let detail = format!("A key has at most {MAX_KEY_LENGTH} characters, and no control characters.");
             return Err(HttpError::bad_request(detail, "Take another name."));
         }
-        let RequestContext { client, participant, address, at, level, max_wait, source } = request.clone();
+        let RequestContext { client, participant, address, at, level, max_wait, source, caller } = request.clone();
         let operation = action.kind();
-        let is_new_key = || !self.snapshot().view.keys.iter().any(|known| **known == *key);
-        if address.is_some() && operation == OperationKind::Write && is_new_key() {
-            let mut limits = self.place_limits();
-            limits.check(address, RunResource::Key)?;
-            limits.spend(address, RunResource::Key);
-        }
         if let Some(level) = level {
             self.snapshot().view.settings.check_level(level, operation).map_err(|unfit| {
                 let advice = "Ask for another, or for none: the cluster has a level of its own.";
                 HttpError::bad_request(format!("That level cannot be: {unfit}."), advice)
             })?;
+        }
+        let access = self.snapshot().script.phones;
+        if let Some(operation) =
+            story::operation_for_copy(caller, (key, &action), access, &self.class.state())?
+        {
+            return self.run_in_copy(request, operation).await;
+        }
+        let is_new_key = || !self.snapshot().view.keys.iter().any(|known| **known == *key);
+        if address.is_some() && operation == OperationKind::Write && is_new_key() {
+            let mut limits = self.place_limits();
+            limits.check(address, RunResource::Key)?;
+            limits.spend(address, RunResource::Key);
         }
         let when_paused = match self.clock_mode {
             ClockMode::OnRequest => PausedClockPolicy::Advance,
@@ -154,6 +174,7 @@ impl ClusterService {
             level,
             when_paused,
             cause: source,
+            caller: caller.kind,
         });
         let operation = match max_wait {
             Some(time) => {
@@ -165,7 +186,19 @@ impl ClusterService {
             None => call.await?,
         };
         let headers = answer::headers(&operation, &self.snapshot())?;
-        Ok(CompletedOperation { operation, headers })
+        Ok(CompletedOperation { operation, headers, place: OperationPlace::Run })
+    }
+
+    async fn run_in_copy(
+        &self,
+        request: &RequestContext,
+        asked: CopyOperation,
+    ) -> HttpResult<CompletedOperation> {
+        let call = CopyCall { operation: asked.clone(), at: request.at, level: request.level };
+        let operation = self.handle.call_copy(call).await?;
+        let headers = answer::copy_headers(&operation, &self.snapshot())?;
+        story::keep_write(asked, &self.class);
+        Ok(CompletedOperation { operation, headers, place: OperationPlace::Copy })
     }
 
     /// Runs commands as the keys of the screen do.
@@ -229,8 +262,11 @@ impl ClusterService {
                 None => new_client(ANYONE, NodeId(0)),
             },
         };
+        let is_class = phone.is_some() || address.is_some();
+        let kind = if is_class { CallerKind::Class } else { CallerKind::Presenter };
         Ok(RequestContext {
             client,
+            caller: Caller { kind, participant: phone.as_ref().map(|phone| phone.number) },
             participant: phone.map(|phone| phone.clients),
             address,
             at: options.at.as_deref().map(|name| parse_replica(name, replicas())).transpose()?,

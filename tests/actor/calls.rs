@@ -9,14 +9,15 @@ use laggard::{
     classroom::participants::ParticipantClients,
     data::Value,
     lab::{
-        CallError, ClockState, CommandSource, ExternalCall, LaboratoryOptions, LaboratoryRequest,
+        CallError, CallerKind, ClockState, CommandSource, ExternalCall, LaboratoryOptions, LaboratoryRequest,
         PausedClockPolicy, StaleReadAction, spawn,
     },
+    scenario::StepAction,
     sim::CommandError,
 };
 use tokio::task::JoinHandle;
 
-use crate::stage::{Stage, held, three, wall_ms, write};
+use crate::stage::{Stage, held, scripted, three, wall_ms, write};
 
 type Answer = Result<RunOperation, CallError>;
 
@@ -32,6 +33,7 @@ fn call(at: u16, key: &str, act: KeyOperation, level: ConsistencyLevel) -> Exter
         level,
         when_paused: patience,
         cause,
+        caller: CallerKind::Presenter,
     }
 }
 
@@ -207,6 +209,20 @@ async fn who_takes_a_name_is_never_taken_for_whoever_had_it() {
         stage.ask(LaboratoryRequest::Undo).await;
     }
     assert_ne!(asked_by(&stage, 1).await, first);
+}
+
+/// The server asks a copy during a story, but it may not know yet that one has begun.
+#[tokio::test(start_paused = true)]
+async fn a_story_refuses_a_call_of_the_class_and_takes_the_presenters() {
+    let mut stage = Stage::new(scripted(["one", "two"].map(|text| StepAction::Say(text.into()))));
+    stage.ask(LaboratoryRequest::NextSentence).await;
+    for (caller, refusal) in [(CallerKind::Class, Some(CallError::StoryBegan)), (CallerKind::Presenter, None)]
+    {
+        let when_paused = PausedClockPolicy::Wait;
+        let write =
+            ExternalCall { caller, when_paused, ..call(0, "x", writing("jam"), ConsistencyLevel::One) };
+        assert_eq!(calls(&stage, write).await.expect("no panic").err(), refusal);
+    }
 }
 
 /// As where the cluster answers HTTP: who asks has a thread beside the cluster's.

@@ -20,6 +20,8 @@ network: {latency: 10min}
 clients: [{name: friend, at: lima}]
 data: {color: blue}
 script:
+  - write: {by: friend, at: oslo, key: color, value: green}
+  - say: Oslo has green.
   - predict: What does a friend in Lima see?
     choices: {a: green, b: blue}
   - read: {by: friend, key: color}
@@ -95,6 +97,7 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
     assert!(address.starts_with("HTTP://10.1.2.3:8080/?code="), "{address}");
     phone.open(&address);
     joins_and_reads(&mut phone, &screen);
+    takes_part_in_the_story(&mut phone, &mut screen);
     votes(&mut phone, &mut screen);
 
     phone.lose_network(&json!(true));
@@ -132,6 +135,21 @@ fn joins_and_reads(phone: &mut Browser, screen: &Pty) {
     assert_eq!(phone.run("document.documentElement.scrollWidth"), 360, "nothing reaches beyond the page");
     if env::var_os("UPDATE_DOCS").is_some() {
         phone.picture(&Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/pictures/phone.png"));
+    }
+}
+
+/// The story begins anew and writes green in Oslo. The phone writes its own key, and reads the story's.
+fn takes_part_in_the_story(phone: &mut Browser, screen: &mut Pty) {
+    screen.send("n");
+    phone.wait_text("your own key: @Ada");
+    phone.press("red");
+    phone.press("write");
+    phone.wait("document.getElementById('own-value').textContent === 'red'");
+    phone.press("read your key");
+    phone.wait("document.getElementById('own-value').textContent === 'nothing'");
+    for value in ["green", "blue"] {
+        phone.press("read");
+        phone.wait(&format!("document.getElementById('value').textContent === '{value}'"));
     }
 }
 

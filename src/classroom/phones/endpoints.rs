@@ -18,19 +18,22 @@ use serde_json::{Map, Value as Json, json};
 use tokio_stream::{Stream, StreamExt as _, wrappers::WatchStream};
 
 use super::{
+    copy_operations::ListedOperation,
     identity::{find_participant, require_participant},
-    phone_state::{operation_json, phone_state},
+    phone_state::{listed_json, phone_state},
 };
 use crate::{
     action::KeyOperation,
     classroom::speaker_notes::SpeakerNotes,
+    data::ValueKind,
     lab::{Snapshot, format_typed},
+    scenario::file::PhoneAccess,
     serve::{
         access::{StudentAddress, TOKEN_COOKIE, cookie, random_token},
         admission,
         problem::{HttpError, HttpResult},
         resource::{json_error_text, json_response},
-        service::{ClusterService, RequestContext},
+        service::{ClusterService, CompletedOperation, OperationPlace, RequestContext},
     },
     terminal::svg::escape_xml,
 };
@@ -146,30 +149,58 @@ pub(crate) struct OperationRequest {
     /// The value to write; without it the request reads.
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_VALUE_LENGTH)))]
     write: Option<String>,
+    /// Means the participant's own key. In a story every write does.
+    #[serde(default)]
+    own: bool,
 }
 
-/// Reads or writes the key on the screen.
+/// Reads or writes the key on the screen, or the participant's own.
 pub(crate) async fn read_or_write(
     State(service): State<Arc<ClusterService>>,
     headers: HeaderMap,
     request: RequestContext,
     body: Bytes,
 ) -> HttpResult {
-    let OperationRequest { write } = parse_body(&body, r#"{"write": "green"}, or {} to read"#)?;
-    require_participant(&service.class, &headers)?;
+    let OperationRequest { write, own } = parse_body(&body, r#"{"write": "green"}, or {} to read"#)?;
+    let participant = require_participant(&service.class, &headers)?;
+    let (snapshot, class) = (service.snapshot(), service.class.state());
+    let is_own_key = own || (write.is_some() && snapshot.script.phones == PhoneAccess::OwnKey);
+    let action = match write.as_deref().map(str::trim) {
+        None => KeyOperation::Read,
+        Some(text) if is_own_key => parse_operation(ValueKind::Value, check_value(text)?)?,
+        Some(text) => parse_for_screen(&snapshot, check_value(text)?)?,
+    };
+    let key = if is_own_key { &*participant.name } else { snapshot.key_name(snapshot.focus) };
+    let CompletedOperation { operation, place, .. } =
+        service.run_operation(&request, key, action).await?;
     let snapshot = service.snapshot();
-    let action = write.map_or(Ok(KeyOperation::Read), |text| parse_operation(&snapshot, text.trim()))?;
-    let done = service.run_operation(&request, snapshot.key_name(snapshot.focus), action).await?;
-    Ok(json_response(&operation_json(&done.operation, &service.snapshot(), None)))
+    let at = if is_own_key { snapshot.view.position.at } else { operation.invoked.at.at };
+    let listed = ListedOperation { operation, is_own_key, at, run_version: class.run_version };
+    let json = listed_json(&listed, &snapshot, None);
+    if place == OperationPlace::Copy {
+        service.copy_operations.add(participant.number, listed, &class);
+    }
+    Ok(json_response(&json))
 }
 
-fn parse_operation(snapshot: &Snapshot, text: &str) -> Result<KeyOperation, HttpError> {
+fn check_value(text: &str) -> Result<&str, HttpError> {
     if text.is_empty() || text.chars().count() > MAX_VALUE_LENGTH || text.chars().any(char::is_control) {
         let advice = format!("Write a word, or a few: at most {MAX_VALUE_LENGTH} characters.");
         return Err(HttpError::bad_request("That is no value.", advice));
     }
-    let text = format_typed(snapshot, snapshot.focus, text);
-    KeyOperation::parse(snapshot.view.settings.kind(snapshot.focus), &text)
+    Ok(text)
+}
+
+/// A write in the format of the key on the screen.
+fn parse_for_screen(snapshot: &Snapshot, text: &str) -> Result<KeyOperation, HttpError> {
+    parse_operation(
+        snapshot.view.settings.kind(snapshot.focus),
+        &format_typed(snapshot, snapshot.focus, text),
+    )
+}
+
+fn parse_operation(kind: ValueKind, text: &str) -> Result<KeyOperation, HttpError> {
+    KeyOperation::parse(kind, text)
         .map_err(|why| HttpError::bad_request("That cannot be done to this key.", why))
 }
 
@@ -194,7 +225,8 @@ pub(crate) async fn follow(
             return None;
         }
         let participant = token.as_ref().and_then(|token| class.by_token(token));
-        Some(Ok(Event::default().data(phone_state(&class, participant, &service.snapshot()).to_string())))
+        let state = phone_state(&class, participant, &service.snapshot(), &service.copy_operations);
+        Some(Ok(Event::default().data(state.to_string())))
     });
     Sse::new(states).keep_alive(KeepAlive::default())
 }

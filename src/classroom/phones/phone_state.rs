@@ -1,20 +1,24 @@
 //! What a phone may show. Which replica is stale, and how others vote, stays hidden until the screen reveals it.
 
+use std::cmp::Reverse;
+
 use serde_json::{Value as Json, json};
 
+use super::copy_operations::{CopyOperations, ListedOperation, MAX_OPERATIONS};
 use crate::{
     base::SimTime,
     check::run_history::{RunOperation, Standing},
     classroom::participants::{AnswerState, ClassState, NameVisibility, Participant, ParticipantStatus},
     data::ValueKind,
     lab::{Snapshot, offers},
+    scenario::file::PhoneAccess,
     serve::answer,
     sim::OperationOutcome,
     terminal::theme::compact_value,
 };
 
 const MAX_SUGGESTIONS: usize = 6;
-const MAX_OPERATIONS: usize = 5;
+const OWN_KEY_OFFERS: [&str; 3] = ["green", "red", "yellow"];
 /// The participant's operations are looked for among this many.
 const MAX_SEARCHED: usize = 2_000;
 
@@ -23,9 +27,11 @@ pub(super) fn phone_state(
     class: &ClassState,
     participant: Option<&Participant>,
     snapshot: &Snapshot,
+    copied: &CopyOperations,
 ) -> Json {
-    let key = snapshot.focus;
+    let (key, is_story) = (snapshot.focus, snapshot.script.phones == PhoneAccess::OwnKey);
     let offers: Vec<String> = match snapshot.view.settings.kind(key) {
+        _ if is_story => OWN_KEY_OFFERS.map(str::to_owned).into(),
         ValueKind::GrowCounter => vec!["+1".into()],
         ValueKind::Counter => vec!["+1".into(), "-1".into()],
         ValueKind::Value | ValueKind::Register(_) | ValueKind::Set => offers(snapshot, key, MAX_SUGGESTIONS)
@@ -55,30 +61,48 @@ pub(super) fn phone_state(
         "name": participant.map(|participant| &*participant.name),
         "out": participant.is_some_and(|participant| participant.status == ParticipantStatus::Removed),
         "key": snapshot.key_name(key),
+        "story": is_story,
         "offers": offers,
         "said": class.screen.said.as_deref(),
         "run": class.run_version,
         "stands": class.screen.is_paused,
         "number": participant.filter(|_| shows_number).map(|participant| participant.number),
         "question": question,
-        "last": participant.map_or_else(Vec::new, |participant| latest_operations(participant, class.revealed, snapshot)),
+        "last": participant.map_or_else(Vec::new, |participant| latest_operations(participant, class, snapshot, copied)),
     })
 }
 
 /// A participant's last operations, newest first.
-fn latest_operations(participant: &Participant, revealed: Option<SimTime>, snapshot: &Snapshot) -> Vec<Json> {
+fn latest_operations(
+    participant: &Participant,
+    class: &ClassState,
+    snapshot: &Snapshot,
+    copied: &CopyOperations,
+) -> Vec<Json> {
     let client = participant.client(&snapshot.view);
     let operations = snapshot.operations.operations.iter().rev().take(MAX_SEARCHED);
-    let own = operations.filter(|operation| Some(operation.client) == client);
-    own.take(MAX_OPERATIONS).map(|operation| operation_json(operation, snapshot, revealed)).collect()
+    let own = operations.filter(|operation| Some(operation.client) == client).take(MAX_OPERATIONS);
+    let mut all: Vec<(SimTime, Json)> = own
+        .map(|operation| (operation.invoked.at.at, operation_json(operation, snapshot, class.revealed)))
+        .collect();
+    let copied = copied.of(participant.number, class);
+    all.extend(copied.iter().map(|listed| (listed.at, listed_json(listed, snapshot, class.revealed))));
+    all.sort_by_key(|(at, _)| Reverse(*at));
+    all.into_iter().take(MAX_OPERATIONS).map(|(_, json)| json).collect()
+}
+
+/// As [`operation_json`]. The run knows nothing true of a participant's own key.
+pub(super) fn listed_json(listed: &ListedOperation, snapshot: &Snapshot, revealed: Option<SimTime>) -> Json {
+    let mut json = operation_json(&listed.operation, snapshot, revealed.filter(|_| !listed.is_own_key));
+    if listed.is_own_key {
+        json["own"] = true.into();
+        json["time"] = listed.at.to_string().into();
+    }
+    json
 }
 
 /// One operation as its client knows it. `truth` is the newest value; only operations up to `revealed` have it.
-pub(super) fn operation_json(
-    operation: &RunOperation,
-    snapshot: &Snapshot,
-    revealed: Option<SimTime>,
-) -> Json {
+fn operation_json(operation: &RunOperation, snapshot: &Snapshot, revealed: Option<SimTime>) -> Json {
     let value = match operation.act.argument() {
         Some(value) => compact_value(&value.to_string()).into(),
         None if !operation.answer.as_ref().is_some_and(OperationOutcome::is_ok) => String::new(),

@@ -12,7 +12,8 @@ use crate::{
     base::{ClientId, KeyId, NodeId, RunPosition, SimTime},
     check::run_history::RunOperation,
     classroom::participants::ParticipantClients,
-    lab::{ClockState, CommandSource, LoggedCommand, StatusMessage, saved::check_texts},
+    lab::{ClockState, CommandSource, CopyCall, LoggedCommand, StatusMessage, saved::check_texts},
+    scenario::file::PhoneAccess,
     sentences::CallError,
     sim::CommandError,
 };
@@ -34,6 +35,15 @@ pub struct ExternalCall {
     pub level: Option<ConsistencyLevel>,
     pub when_paused: PausedClockPolicy,
     pub cause: CommandSource,
+    pub caller: CallerKind,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CallerKind {
+    /// The presenter, or a program with the same rights.
+    Presenter,
+    /// A participant, or anybody else with the code of the class. A story refuses these calls.
+    Class,
 }
 
 /// What a call does while the clock stands.
@@ -80,6 +90,9 @@ impl Laboratory {
         if self.replay.is_some() {
             return Err(CallError::Replaying);
         }
+        if call.caller == CallerKind::Class && self.phone_access() == PhoneAccess::OwnKey {
+            return Err(CallError::StoryBegan);
+        }
         if self.is_blocked_by_pause(when_paused) {
             return Err(CallError::ClockPaused);
         }
@@ -113,6 +126,14 @@ impl Laboratory {
         self.finish_reached_run();
         let logged = self.timeline.log()[self.timeline.applied_commands() - 1].clone();
         Ok(PendingCall { logged, when_paused })
+    }
+
+    /// Answers at once, and changes nothing in the run.
+    pub(in crate::lab) fn answer_from_copy(&mut self, call: CopyCall) -> Result<RunOperation, CallError> {
+        if self.timeline.is_in_past() {
+            return Err(CallError::InPast);
+        }
+        self.class_copy.answer(&self.timeline, call)
     }
 
     pub(in crate::lab) fn submit_commands(

@@ -13,7 +13,7 @@ use crate::{
         script::{DEFAULT_LIMIT, RunTarget, RunnerPoll, ScriptPosition},
         step_focus::is_prompt,
     },
-    scenario::{ScriptStep, StepAction, StepTiming},
+    scenario::{ScriptStep, StepAction, StepTiming, file::PhoneAccess},
     sentences::step_text,
 };
 
@@ -80,7 +80,7 @@ impl Laboratory {
     fn restart_for_story(&mut self) {
         let log = self.timeline.log();
         let is_untouched = self.timeline.end() == RunPosition::default();
-        if is_untouched || is_prepared(log) || self.timeline.pruned().is_some() {
+        if is_untouched || is_prepared(log, self.scenario.phones) || self.timeline.pruned().is_some() {
             return;
         }
         let has_commands = !log.is_empty();
@@ -341,8 +341,19 @@ impl Laboratory {
         }
     }
 
+    /// The preset's setting applies from the first step of a story until its last sentence is gone. In a lesson it
+    /// applies to the last page and the goal, too.
+    pub(super) fn phone_access(&self) -> PhoneAccess {
+        let has_begun = self.runner.next() > 0 || self.awaited_by_script().is_some();
+        let goes_on = self.runner.next() < self.scenario.script.len()
+            || self.script.said.as_ref().is_some_and(|said| self.still_says(said))
+            || (self.scenario.lesson.is_some() && !self.scenario.is_saved_session());
+        let is_story = (has_begun && goes_on) || self.goal_attempt.is_some();
+        if is_story { self.scenario.phones } else { PhoneAccess::Shared }
+    }
+
     pub(super) fn script_view(&self) -> ScriptView {
-        let mut view = self.script.clone();
+        let mut view = ScriptView { phones: self.phone_access(), ..self.script.clone() };
         view.said = view.said.filter(|said| self.still_says(said));
         view.waits_for = self.awaited_by_script().map(|run_until| run_until.description.clone());
         let is_change = |logged: &LoggedCommand| is_by_user(logged) && !is_read(&logged.command);
@@ -389,11 +400,13 @@ fn is_read(command: &Command) -> bool {
     matches!(command, Command::Submit(operation) if operation.action == KeyOperation::Read)
 }
 
-/// True if the story is meant for this very run: the user has changed only settings, or a class takes part by phone.
-fn is_prepared(log: &[LoggedCommand]) -> bool {
+/// True if the story is meant for this very run: the user has changed only settings, or a class shares it by phone.
+fn is_prepared(log: &[LoggedCommand], phones: PhoneAccess) -> bool {
     use Command::{Join, Set, SetClient, SetLink};
     let commands = || log.iter().map(|logged| &logged.command);
     let is_setting = |command: &Command| matches!(command, Set(_) | SetLink { .. } | SetClient { .. });
+    let is_phone =
+        |command: &Command| matches!(command, Join(client) if client.name.starts_with(NAME_PREFIX));
     (!log.is_empty() && commands().all(is_setting))
-        || commands().any(|command| matches!(command, Join(client) if client.name.starts_with(NAME_PREFIX)))
+        || (phones == PhoneAccess::Shared && commands().any(is_phone))
 }

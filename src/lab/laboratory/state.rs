@@ -10,6 +10,7 @@ use crate::{
     lab::{
         ClockState, GoalAttempt, LaboratoryRequest, Notification, Observer, SavedRun, ScriptView,
         SharedCommandLog, Speed, StatusMessage, Timeline, TimelineRewrite,
+        class_copy::ClassCopy,
         comparison::ComparisonRun,
         events::SnapshotCache,
         script::{RunTarget, ScriptPosition, ScriptRunner, SessionReplay, StepResult},
@@ -137,6 +138,7 @@ pub struct Laboratory {
     pub(super) run_until: Option<RunUntil>,
     pub(super) breakpoint: Option<Breakpoint>,
     pub(super) goal_attempt: Option<GoalAttempt>,
+    pub(super) class_copy: ClassCopy,
     pub(super) diagnoses: ActiveDiagnoses,
     pub(super) notification: Notification,
     pub(super) judge: ConsistencyChecker,
@@ -185,6 +187,7 @@ impl Laboratory {
             run_until: None,
             breakpoint: None,
             goal_attempt: None,
+            class_copy: ClassCopy::default(),
             diagnoses: ActiveDiagnoses::default(),
             notification: Notification::default(),
             judge: ConsistencyChecker::default(),

@@ -1,6 +1,6 @@
 //! `lesson`: what makes a preset a lesson of the course.
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use super::{condition::ConditionConfig, step::StepConfig};
 
@@ -21,6 +21,18 @@ pub struct Lesson {
     pub beyond: Option<String>,
     /// What to bring about by oneself after it, from the beginning again. Default: nothing.
     pub goal: Option<GoalConfig>,
+}
+
+/// What the phones of a class may change.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum PhoneAccess {
+    /// Each phone writes only a key of its own, and its reads leave no trace. The story runs as it does without phones.
+    #[default]
+    OwnKey,
+    /// Phones are clients of the run on the screen. They may change its answers and break its claims.
+    Shared,
 }
 
 /// What to bring about by oneself.

@@ -105,6 +105,7 @@ impl PresetResolver<'_> {
             about,
             lesson: preset.lesson.clone().map(Arc::new),
             goal,
+            phones: preset.phones.unwrap_or_default(),
             seed: Seed(preset.seed.unwrap_or(0)),
             focus: key_id(focus),
             replicas,

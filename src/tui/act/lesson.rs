@@ -170,7 +170,13 @@ impl Ui {
         };
         if let Some(key) = snapshot.view.keys.get(snapshot.focus.index()) {
             let (is_paused, generation) = (!snapshot.is_running(), snapshot.markers.generation);
-            self.class.show(ScreenSummary { key: Arc::clone(key), said, is_paused, generation });
+            self.class.show(ScreenSummary {
+                key: Arc::clone(key),
+                said,
+                is_paused,
+                phones: script.phones,
+                generation,
+            });
         }
         let asks = self.question.is_open() && matches!(script.said, Some(LessonPrompt::Question { .. }));
         match self.class.state().question.as_ref().map(|question| &question.answer) {

@@ -1,0 +1,255 @@
+//! A class cannot change a story: phones read and write at every address and at every sentence, and the run stays the same.
+
+use std::{
+    io::{Read as _, Write as _},
+    net::{SocketAddr, TcpStream},
+    sync::Arc,
+    time::Duration,
+};
+
+use laggard::{
+    base::{RunPosition, Seed, SimDuration},
+    classroom::participants::{AnswerState, Classroom},
+    lab::{
+        AccessCodes, ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, ServerInfo, Snapshot,
+        StaleReadAction, outcome, spawn,
+    },
+    scenario::{Scenario, StepAction, builtin_presets, file::PhoneAccess},
+    serve,
+};
+use serde_json::Value;
+use tokio::runtime::{Builder, Runtime};
+
+/// A laboratory with a server that asks for the code of the class. Its clock runs only for the script.
+struct Class {
+    runtime: Runtime,
+    handle: ActorHandle,
+    address: SocketAddr,
+    /// The name and the cookie of each phone.
+    phones: Vec<(String, String)>,
+}
+
+/// The status of an answer, and its body.
+type Answer = (u16, String);
+
+impl Class {
+    fn open(scenario: &Scenario, seed: Seed, names: &[&str]) -> Self {
+        let runtime = Builder::new_current_thread().enable_all().build().expect("a runtime");
+        let (listener, server) = serve::listen(SocketAddr::from(([127, 0, 0, 1], 0)), None).expect("a port");
+        let address = listener.local_addr().expect("an address");
+        let codes = Some(AccessCodes { join: "CLASS".into(), admin: "ADMIN".into() });
+        let start =
+            LaboratoryOptions { seed, first_stale_read: StaleReadAction::Ignore, clock: ClockState::Stopped };
+        let handle = runtime.block_on(async { spawn(Arc::new(scenario.clone()), start).0 });
+        let server = Arc::new(ServerInfo { codes, ..server });
+        runtime.spawn(serve::run((listener, server), handle.clone(), Arc::new(Classroom::default())));
+        let mut class = Self { runtime, handle, address, phones: Vec::new() };
+        class.phones = names.iter().map(|name| (format!("@{name}"), class.join(name))).collect();
+        class
+    }
+
+    /// Gives the phone's cookie.
+    fn join(&self, name: &str) -> String {
+        let answer = self.send("POST /join", "", &format!(r#"{{"name": "{name}"}}"#));
+        let (_, cookie) = answer.split_once("set-cookie: ").unwrap_or_else(|| panic!("{answer}"));
+        cookie.split(';').next().unwrap_or_default().to_owned()
+    }
+
+    fn send(&self, request: &str, cookie: &str, body: &str) -> String {
+        let (address, length) = (self.address, body.len());
+        let text = format!(
+            "{request} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\nCookie: code=CLASS; {cookie}\r\n\
+             Content-Length: {length}\r\n\r\n{body}"
+        );
+        let exchange = self.runtime.spawn_blocking(move || {
+            let (mut stream, mut answer) = (TcpStream::connect(address)?, String::new());
+            // An answer that waits for the paused clock fails the test.
+            stream.set_read_timeout(Some(Duration::from_secs(60)))?;
+            stream.write_all(text.as_bytes())?;
+            stream.read_to_string(&mut answer).map(|_| answer)
+        });
+        self.runtime.block_on(exchange).expect("no panic").expect("an answer")
+    }
+
+    fn ask(&self, request: &str, cookie: &str, body: &str) -> Answer {
+        let answer = self.send(request, cookie, body);
+        let (head, body) = answer.split_once("\r\n\r\n").expect("a head");
+        (head[9..12].parse().expect("a status"), body.trim().to_owned())
+    }
+
+    fn request(&self, request: LaboratoryRequest) -> Arc<Snapshot> {
+        self.handle.requests.send(request).expect("an actor");
+        self.runtime.block_on(self.handle.fresh_snapshot())
+    }
+
+    /// Tells the story until this step comes next.
+    fn run_to(&self, step: usize) -> Arc<Snapshot> {
+        self.request(LaboratoryRequest::RunScriptTo(step));
+        let mut snapshots = self.handle.snapshots.clone();
+        let is_there = |it: &Arc<Snapshot>| it.script.next >= step && it.replay_status.is_none();
+        Arc::clone(&self.runtime.block_on(snapshots.wait_for(is_there)).expect("an actor"))
+    }
+
+    /// Each phone reads and writes at each address, and so does somebody who has only the code.
+    fn use_every_address(&self, key: &str) {
+        let key = key.replace(' ', "%20");
+        for (name, cookie) in &self.phones {
+            let requests = [
+                ("POST /class".to_owned(), r#"{"write": "7"}"#),
+                ("POST /class".to_owned(), "{}"),
+                ("POST /class".to_owned(), r#"{"own": true}"#),
+                (format!("GET /kv/{key}?level=all"), ""),
+                (format!("PUT /kv/{name}"), "mine"),
+            ];
+            for (request, body) in requests {
+                let (status, answer) = self.ask(&request, cookie, body);
+                assert!(![401, 403, 500].contains(&status), "{request} {body}: {answer}");
+            }
+        }
+        for cookie in self.phones.first().into_iter().flat_map(|(_, cookie)| [cookie.as_str(), ""]) {
+            self.ask(&format!("GET /kv/{key}"), cookie, "");
+            for (request, body) in [
+                (format!("PUT /kv/{key}"), "7"),
+                (format!("PATCH /kv/{key}"), r#"{"increment": 1}"#),
+                (format!("DELETE /kv/{key}"), ""),
+                ("PUT /kv/new".to_owned(), "7"),
+                ("PATCH /users/user123/profile".to_owned(), "{}"),
+            ] {
+                assert_eq!(self.ask(&request, cookie, body).0, 403, "{request}");
+            }
+        }
+    }
+}
+
+/// What the class sees after a step.
+#[derive(Debug, PartialEq)]
+struct StepPicture {
+    position: RunPosition,
+    /// The right answer to the last question, once the run has given it.
+    answer: Option<AnswerState>,
+    claim: Option<bool>,
+    /// The sentence, the tallies, the replicas and the log.
+    rest: String,
+}
+
+fn picture(snapshot: &Snapshot) -> StepPicture {
+    let (script, told) = (&snapshot.script, &snapshot.scenario.script[..snapshot.script.next]);
+    let question = told.iter().rposition(|step| matches!(step.action, StepAction::Predict { .. }));
+    let held: Vec<_> = snapshot.view.replicas.iter().map(|replica| &replica.held).collect();
+    StepPicture {
+        position: snapshot.view.position,
+        answer: question.and_then(|step| outcome(snapshot, step + 1)),
+        claim: script.claim_result.as_ref().map(|(_, holds)| *holds),
+        rest: format!("{:?}", (&script.said, script.changed_by_user, snapshot.tally, held, &snapshot.events)),
+    }
+}
+
+/// The pictures of a whole story, with all these phones at work at each sentence, and one after each other step.
+fn tell(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepPicture> {
+    let class = Class::open(scenario, seed, names);
+    for (_, cookie) in class.phones.iter().filter(|_| scenario.lesson.is_some()) {
+        // Before the story, phones are clients of the run.
+        let write = format!("PUT /kv/early?level=one&at={}", scenario.replicas[0].name);
+        assert_eq!(class.ask(&write, cookie, "7").0, 200, "{}", scenario.title);
+    }
+    let after_step = |step| {
+        let snapshot = class.run_to(step);
+        if step < scenario.script.len() || scenario.lesson.is_some() {
+            if snapshot.script.said.is_some() {
+                class.use_every_address(snapshot.key_name(snapshot.focus));
+            } else if let Some((_, cookie)) = class.phones.first() {
+                class.ask("POST /class", cookie, r#"{"write": "8"}"#);
+                class.ask("POST /class", cookie, "{}");
+            }
+        }
+        picture(&class.request(LaboratoryRequest::Frame))
+    };
+    (1..=scenario.script.len()).map(after_step).collect()
+}
+
+#[test]
+fn every_question_and_claim_of_every_story_is_the_same_with_phones() {
+    for (name, _) in builtin_presets() {
+        let scenario = Scenario::find(name).expect("a preset");
+        if !scenario.script.iter().any(|step| matches!(step.action, StepAction::Predict { .. })) {
+            continue;
+        }
+        assert_eq!(scenario.phones, PhoneAccess::OwnKey, "{name} has a question");
+        let other_seed = scenario.lesson.is_some().then_some(Seed(7));
+        let classes = [&["ada", "ben", "cyn"][..], &["ada", "ben"]];
+        for (seed, names) in [scenario.seed].into_iter().chain(other_seed).zip(classes) {
+            let alone = tell(&scenario, seed, &[]);
+            for (step, (with_phones, alone)) in tell(&scenario, seed, names).iter().zip(&alone).enumerate() {
+                assert_eq!(with_phones, alone, "{name}, {seed:?}, after step {step}");
+                assert!(seed != scenario.seed || with_phones.claim != Some(false), "{name}, step {step}");
+            }
+        }
+    }
+}
+
+/// Messages take 100 ms. The story writes green in Oslo, and later Lima crashes.
+fn story(phones: &str) -> Scenario {
+    let text = format!(
+        "{{title: T, phones: {phones}, cluster: {{replicas: [oslo, lima]}}, network: {{latency: 100ms}}, \
+         data: {{color: blue}}, script: [{{write: {{key: color, value: green}}}}, {{pause: 2s}}, {{crash: lima}}, \
+         {{say: End.}}]}}"
+    );
+    Scenario::from_text("story", text.as_bytes()).expect("a preset")
+}
+
+fn ok(body: &str) -> Answer {
+    (200, body.to_owned())
+}
+
+#[test]
+fn a_phone_reads_what_the_replicas_on_the_screen_hold_while_the_clock_is_paused() {
+    let class = Class::open(&story("own_key"), Seed(1), &["ada"]);
+    let ada = &class.phones[0].1;
+    class.run_to(1);
+    assert_eq!(class.ask("GET /kv/color?level=all", ada, ""), ok("green"));
+    let read = || serde_json::from_str::<Value>(&class.ask("POST /class", ada, "{}").1).expect("JSON");
+    let reads = [read(), read()].map(|read| [read["at"].clone(), read["value"].clone()]);
+    assert_eq!(reads, [["lima", "blue"], ["oslo", "green"]], "the first read has repaired nothing");
+}
+
+#[test]
+fn an_own_key_lags_and_fails_with_the_story_and_keeps_its_value_after_an_undo() {
+    let class = Class::open(&story("own_key"), Seed(1), &["ada", "ben"]);
+    let (ada, ben) = (&class.phones[0].1, &class.phones[1].1);
+    let read = |replica: &str| class.ask(&format!("GET /kv/@ada?at={replica}"), ada, "");
+    class.run_to(1);
+    assert_eq!(class.ask("PUT /kv/@ada?at=oslo", ada, "red"), ok("OK"));
+    assert_eq!(class.ask("PUT /kv/@ada", ben, "black").0, 403);
+    assert_eq!((read("oslo"), read("lima").0), (ok("red"), 404));
+    class.run_to(2);
+    assert_eq!(read("lima"), ok("red"));
+    class.run_to(3);
+    assert_eq!(read("lima").0, 503);
+    class.request(LaboratoryRequest::Undo);
+    assert_eq!(read("lima"), ok("red"));
+    assert_eq!(class.ask("DELETE /join", ada, ""), ok("OK"));
+    assert_eq!(class.ask("GET /kv/@ada", &class.join("ada"), "").0, 404, "the next Ada has another key");
+}
+
+#[test]
+fn phones_write_the_key_on_the_screen_before_and_after_a_story_and_where_the_preset_lets_them() {
+    for (phones, in_story) in [("own_key", 403), ("shared", 200)] {
+        let class = Class::open(&story(phones), Seed(1), &["ada"]);
+        let write = || class.ask("PUT /kv/color?at=oslo", &class.phones[0].1, "red").0;
+        assert_eq!(write(), 200);
+        class.run_to(1);
+        assert_eq!(write(), in_story);
+        class.run_to(4);
+        assert_eq!(write(), in_story, "the last sentence is still there");
+        class.request(LaboratoryRequest::Wait(SimDuration::secs(1)));
+        assert_eq!(write(), 200);
+    }
+}
+
+#[test]
+fn phones_use_up_no_action_of_a_goal() {
+    let class = Class::open(&Scenario::find("lesson-replicas").expect("a preset"), Seed(1), &["ada"]);
+    class.request(LaboratoryRequest::Try);
+    class.use_every_address("color");
+    assert_eq!(class.request(LaboratoryRequest::Frame).commands, (0, 0));
+}
