@@ -10,6 +10,7 @@ mod notice;
 mod unix;
 #[cfg(target_family = "wasm")]
 mod web;
+mod whole_file;
 #[cfg(windows)]
 mod windows;
 #[cfg(any(windows, test))]
@@ -28,7 +29,7 @@ pub(crate) use files::{create_private, describe_io_error};
 pub(crate) use folder::user_folder;
 pub(crate) use here::{
     TerminalReader, can_suspend, has_exited, is_writable, plain_output_reason, set_mouse, suspend,
-    watch_signals, write_private, write_to_terminal,
+    watch_signals, write_to_terminal,
 };
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use here::{raise_file_limit, set_tcp_user_timeout};
@@ -41,3 +42,4 @@ pub use notice::{MouseCapture, TerminationSignal};
 pub(crate) use notice::{SignalEvent, TerminalHooks};
 #[cfg(target_family = "wasm")]
 pub use web::run_turn;
+pub(crate) use whole_file::{WriteMode, write_whole_file};

@@ -20,7 +20,7 @@ use crate::{
     classroom::speaker_notes::SpeakerNotes,
     lab::Snapshot,
     scenario::{Scenario, builtin_text},
-    system::{describe_io_error, has_exited, process_id, user_folder, write_private},
+    system::{WriteMode, describe_io_error, has_exited, process_id, user_folder, write_whole_file},
     tui::ui::Ui,
 };
 
@@ -143,22 +143,11 @@ impl BookmarkWriter {
         let Some(file) = self.file.clone() else { return Ok(()) };
         self.last_position = position;
         let Some(bookmark) = Bookmark::of(ui, snapshot) else { return Ok(()) };
-        write(&file, &bookmark).map_err(|error| {
+        let text = serde_yaml::to_string(&bookmark).unwrap_or_default();
+        write_whole_file(&file, &text, WriteMode::Private).map_err(|error| {
             let (why, path) = (describe_io_error(&error), file.display().to_string());
             self.file = None;
             format!("this lesson will not go on where it stood: {why} ({path})")
         })
     }
-}
-
-/// Writes a new file and moves it into place, so that nobody reads half a bookmark.
-fn write(file: &Path, bookmark: &Bookmark) -> std::io::Result<()> {
-    if let Some(folder) = file.parent() {
-        fs::create_dir_all(folder)?;
-    }
-    let new_file = file.with_extension(format!("new-{}", process_id()));
-    let text = serde_yaml::to_string(bookmark).unwrap_or_default();
-    write_private(&new_file, &text).and_then(|()| fs::rename(&new_file, file)).inspect_err(|_| {
-        let _ = fs::remove_file(&new_file);
-    })
 }

@@ -1,12 +1,12 @@
 //! `laggard new`: a first lesson to change, in a file of its own.
 
-use std::{
-    fs::OpenOptions,
-    io::{ErrorKind, Write as _},
-    path::Path,
-};
+use std::{io::ErrorKind, path::Path};
 
-use crate::{scenario::problem::quoted, tui::shell_quote};
+use crate::{
+    scenario::problem::quoted,
+    system::{WriteMode, write_whole_file},
+    tui::shell_quote,
+};
 
 use super::output::ConsoleOutput;
 
@@ -19,9 +19,7 @@ pub(super) fn new(name: Option<&str>, out: &mut ConsoleOutput) -> u8 {
     let name = name.unwrap_or(NAME);
     let is_yaml = Path::new(name).extension().is_some_and(|ending| ending == "yaml" || ending == "yml");
     let name = if is_yaml { name.to_owned() } else { format!("{name}.yaml") };
-    let file = OpenOptions::new().write(true).create_new(true).open(&name);
-    let written = file.and_then(|mut file| file.write_all(LESSON.replace(NAME, &name).as_bytes()));
-    match written {
+    match write_whole_file(Path::new(&name), &LESSON.replace(NAME, &name), WriteMode::New) {
         Ok(()) => {
             out.print(&format!("{name} is a whole lesson: watch it, then make it yours\n"));
             let typed = shell_quote(&name);
@@ -32,6 +30,6 @@ pub(super) fn new(name: Option<&str>, out: &mut ConsoleOutput) -> u8 {
             "error: there is a file {} already\nhelp: `laggard new NAME` takes another name",
             quoted(&name)
         )),
-        Err(error) => out.refuse(&format!("error: {} cannot be written: {error}", quoted(&name))),
+        Err(error) => out.refuse_file(Path::new(&name), &error),
     }
 }

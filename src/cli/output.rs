@@ -1,12 +1,15 @@
 //! Standard output and error. A reader that went away (`laggard run … | head`) ends the program quietly.
 
 use std::{
-    fs,
     io::{self, BufWriter, IsTerminal as _, Write},
     path::Path,
 };
 
-use crate::scenario::problem::quoted;
+use crate::{
+    scenario::problem::quoted,
+    system::{WriteMode, write_whole_file},
+    tui::describe_io_error,
+};
 
 /// The exit status for refused input or arguments.
 pub(super) const EXIT_REFUSED: u8 = 2;
@@ -33,15 +36,18 @@ impl ConsoleOutput {
 
     /// Writes to the file, or to standard output without one. Returns the exit status.
     pub(super) fn write_output(&mut self, text: &str, file: Option<&Path>) -> u8 {
-        match file.map(|path| (path, fs::write(path, text))) {
-            None => self.print(text),
-            Some((_, Ok(()))) => {}
-            Some((path, Err(error))) => {
-                let path = quoted(&path.to_string_lossy());
-                return self.refuse(&format!("error: {path} cannot be written: {error}"));
-            }
-        }
-        0
+        let Some(path) = file else {
+            self.print(text);
+            return 0;
+        };
+        write_whole_file(path, text, WriteMode::Replace)
+            .map_or_else(|error| self.refuse_file(path, &error), |()| 0)
+    }
+
+    /// Says why a file was not written; returns the exit status.
+    pub(super) fn refuse_file(&mut self, path: &Path, error: &io::Error) -> u8 {
+        let (path, why) = (quoted(&path.to_string_lossy()), describe_io_error(error));
+        self.refuse(&format!("error: {path} cannot be written: {why}"))
     }
 
     pub(super) fn flush(&mut self) {

@@ -1,7 +1,12 @@
 //! Where no file can grow, as on a full disk: what could not be written is told until it is heeded, what was written
 //! before stays whole, and nothing half-written is left.
 
-use std::{fs, path::Path};
+use std::{
+    fs,
+    os::unix::fs::{PermissionsExt as _, symlink},
+    path::Path,
+    process::{Command, Output},
+};
 
 use crate::{LAGGARD, Pty, answered, folder, in_terminal, shows, start};
 
@@ -68,4 +73,48 @@ fn a_recording_that_a_full_disk_ends_has_every_picture_before_it_whole() {
     // The key begins a new one.
     pty.send("\x13");
     pty.wait_text("recording laggard-favorite-color-2.cast");
+}
+
+/// A command without a screen, where no file may be longer than `blocks`.
+fn run_with_room(folder: &Path, blocks: &str, arguments: &str) -> Output {
+    let line = format!("ulimit -f {blocks}; exec '{LAGGARD}' {arguments}");
+    Command::new("sh").args(["-c", &line]).current_dir(folder).output().expect("a shell")
+}
+
+#[test]
+fn a_command_on_a_full_disk_leaves_no_file_and_keeps_the_old_one() {
+    let replacing =
+        ["csv", "html", "svg", "cast"].map(|format| format!("export quorum --format {format} -o"));
+    let replacing = replacing.iter().map(String::as_str).chain(["handout quorum -o"]);
+    for command in replacing.chain(["new"]) {
+        let (folder, arguments) = (folder("full-disk-command"), format!("{command} out.yaml"));
+        let fails = |blocks| {
+            let output = run_with_room(&folder, blocks, &arguments);
+            assert_eq!(output.status.code(), Some(2), "{command}: {output:?}");
+            files(&folder)
+        };
+        // No room at all, and room for the beginning.
+        assert_eq!([fails("0"), fails("1")].concat(), [""; 0], "{command}");
+        assert!(run_with_room(&folder, "unlimited", &arguments).status.success(), "{command}");
+        let whole = fs::read(folder.join("out.yaml")).expect("a file");
+        assert_eq!(fails("1"), ["out.yaml"], "{command}");
+        assert!(fs::read(folder.join("out.yaml")).expect("a file") == whole, "{command}");
+    }
+}
+
+#[test]
+fn a_replaced_file_keeps_its_permissions_and_a_link_or_a_pipe_stays_what_it_is() {
+    let folder = folder("replaced-file");
+    let export =
+        |to: &str| run_with_room(&folder, "unlimited", &format!("export quorum --format csv -o {to}"));
+    let (link, file) = (folder.join("link"), folder.join("file"));
+    symlink("file", &link).expect("a link");
+    symlink("/dev/stdout", folder.join("pipe")).expect("a link");
+    assert!(export("link").status.success());
+    let whole = fs::read(&file).expect("the link has led to a new file");
+    fs::write(&file, "old").expect("a file");
+    fs::set_permissions(&file, fs::Permissions::from_mode(0o640)).expect("a file");
+    assert!(export("link").status.success() && link.is_symlink());
+    assert_eq!(fs::metadata(&file).expect("a file").permissions().mode() & 0o777, 0o640);
+    assert_eq!([fs::read(&file).expect("a file"), export("pipe").stdout], [whole.clone(), whole]);
 }

@@ -4,7 +4,14 @@
 //! terminal, or spinning. It asks the loop to finish first, and ends the process itself after a second
 //! without an answer.
 
-use std::{ffi::c_int, io, os::unix::net::UnixStream, process, thread};
+use std::{
+    ffi::c_int,
+    io,
+    os::unix::net::UnixStream,
+    process,
+    sync::{Arc, Once},
+    thread,
+};
 
 use rustix::{
     event::{PollFd, PollFlags, Timespec, poll},
@@ -46,6 +53,12 @@ enum TerminalStatus {
     Gone,
     /// This system cannot poll terminals.
     Unwatched,
+}
+
+/// From now on a write beyond the size limit fails, also without a watcher. By default its signal ends the program.
+pub(crate) fn survive_file_size_limit() {
+    static HANDLER: Once = Once::new();
+    HANDLER.call_once(|| drop(signal_hook::flag::register(SIGXFSZ, Arc::default())));
 }
 
 /// Registers the handlers. Once this function returns, no signal meets its default action.

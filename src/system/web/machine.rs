@@ -21,6 +21,9 @@ pub(crate) fn write_private(path: &Path, text: &str) -> io::Result<()> {
     fs::write(path, text)
 }
 
+/// No signal ends the program here: the write fails by itself.
+pub(crate) fn survive_file_size_limit() {}
+
 pub(crate) fn can_suspend() -> bool {
     false
 }

@@ -22,6 +22,9 @@ pub(crate) fn write_private(path: &Path, text: &str) -> io::Result<()> {
     fs::write(path, text)
 }
 
+/// No signal ends the program here: the write fails by itself.
+pub(crate) fn survive_file_size_limit() {}
+
 /// Connections are no files on Windows, so it has no such limit.
 pub(crate) fn raise_file_limit(wanted: u64) -> u64 {
     wanted

@@ -1,0 +1,82 @@
+//! Writes a file completely or not at all. After an error, such as a full disk, everything is as it was before.
+
+use std::{
+    fs::{self, File, OpenOptions},
+    io::{self, ErrorKind, Write as _},
+    path::Path,
+};
+
+#[cfg(not(target_family = "wasm"))]
+use super::native::{IS_WEB_PAGE, process_id};
+#[cfg(unix)]
+use super::unix::{survive_file_size_limit, write_private};
+#[cfg(target_family = "wasm")]
+use super::web::{IS_WEB_PAGE, process_id, survive_file_size_limit, write_private};
+#[cfg(windows)]
+use super::windows::{survive_file_size_limit, write_private};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum WriteMode {
+    /// Fails with [`ErrorKind::AlreadyExists`] if there is such a file.
+    New,
+    /// An existing file keeps its permissions, and a link to it stays a link.
+    Replace,
+    /// Replaces any existing file by one that only its owner may read. Creates the folder, and does not wait for the disk.
+    Private,
+}
+
+pub(crate) fn write_whole_file(path: &Path, text: &str, mode: WriteMode) -> io::Result<()> {
+    survive_file_size_limit();
+    match mode {
+        WriteMode::New => write_new(path, text),
+        WriteMode::Replace => replace(path, text),
+        WriteMode::Private => {
+            path.parent().map_or(Ok(()), fs::create_dir_all)?;
+            move_into_place(path, |draft| write_private(draft, text))
+        }
+    }
+}
+
+fn write_new(path: &Path, text: &str) -> io::Result<()> {
+    // Some file systems report a full disk only when they sync. A web page has no disk.
+    let fill = |mut file: File| {
+        file.write_all(text.as_bytes())?;
+        if IS_WEB_PAGE { Ok(()) } else { file.sync_all() }
+    };
+    fill(File::create_new(path)?).inspect_err(|_| drop(fs::remove_file(path)))
+}
+
+fn replace(path: &Path, text: &str) -> io::Result<()> {
+    let old = match fs::metadata(path) {
+        Ok(old) => old,
+        Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
+        // A link may lead to a file that is yet to come.
+        Err(_) => {
+            return match fs::read_link(path) {
+                Ok(target) => replace(&path.with_file_name(target), text),
+                Err(_) => move_into_place(path, |draft| write_new(draft, text)),
+            };
+        }
+    };
+    if !old.is_file() {
+        // A device or a pipe has no contents to lose, and must stay what it is.
+        return fs::write(path, text);
+    }
+    // A rename would also replace a read-only file.
+    OpenOptions::new().write(true).open(path)?;
+    let target = if path.is_symlink() { fs::canonicalize(path)? } else { path.to_owned() };
+    move_into_place(&target, |draft| {
+        write_new(draft, text)?;
+        // Some file systems have no permissions.
+        drop(fs::set_permissions(draft, old.permissions()));
+        Ok(())
+    })
+}
+
+/// Lets `write` make a draft beside `path`, and renames it.
+fn move_into_place(path: &Path, write: impl FnOnce(&Path) -> io::Result<()>) -> io::Result<()> {
+    let draft = path.with_file_name(format!(".laggard-draft-{}", process_id()));
+    // A killed process may have had the same number.
+    drop(fs::remove_file(&draft));
+    write(&draft).and_then(|()| fs::rename(&draft, path)).inspect_err(|_| drop(fs::remove_file(&draft)))
+}
