@@ -1,6 +1,7 @@
 //! Floor 7: the command line. Starts commands, prints errors and decides the exit status. Standard output
 //! carries results only; a closed pipe ends the program quietly.
 
+mod admin_code;
 mod appearance_args;
 mod args;
 mod config;

@@ -8,7 +8,7 @@ use std::{
 use crate::{
     scenario::problem::quoted,
     system::{WriteMode, write_whole_file},
-    tui::describe_io_error,
+    system::describe_io_error,
 };
 
 /// The exit status for refused input or arguments.

@@ -95,8 +95,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut Co
         Err(why) => return out.refuse(&why),
     };
     if let Some((_, served)) = served.as_ref().filter(|(_, served)| served.codes.is_some()) {
-        // The code stays above the screen, where the class does not see it.
-        out.print(&format!("{}\n", served.startup_text()));
+        out.print(&format!("{}\n", super::admin_code::startup_text(served)));
         out.flush();
     }
     let mut guard = match TerminalGuard::enter(appearance.mouse) {

@@ -59,7 +59,7 @@ pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> u8 {
         if let Some(session) = resumed {
             resume(&handle, session, &server, out).await;
         }
-        out.print(&format!("{}: {}\n", scenario.title, server.startup_text()));
+        out.print(&format!("{}: {}\n", scenario.title, super::admin_code::startup_text(&server)));
         out.flush();
         tokio::spawn(print_journal_failures(handle.clone()));
         serve::run((listener, Arc::new(server)), handle, class).await

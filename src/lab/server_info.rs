@@ -29,13 +29,6 @@ pub struct AccessCodes {
 }
 
 impl ServerInfo {
-    /// Every address and the admin code, for the terminal before the screen starts.
-    pub fn startup_text(&self) -> String {
-        let links: Vec<String> = (0..self.addresses.len()).map(|index| self.join_url(index)).collect();
-        let admin = self.codes.as_ref().map(|codes| format!("\nadmin code, for faults: {}", codes.admin));
-        links.join("\nor ") + &admin.unwrap_or_default()
-    }
-
     /// The speaker's notes for the speaker's own phone. No projector should show it.
     pub fn notes_url(&self) -> String {
         let code = self.codes.as_ref().map(|codes| format!("?code={}", codes.admin));

@@ -198,7 +198,7 @@ fn access_denied(role: AccessRole) -> HttpError {
         (
             StatusCode::FORBIDDEN,
             "A class reads and writes values; everything else is for the teacher.",
-            "Bring the admin code, which laggard printed at its start (Enter in its view J copies it).",
+            "Bring the admin code: laggard said at its start where it is, and Enter in its view J copies it.",
         )
     } else {
         (

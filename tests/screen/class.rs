@@ -4,13 +4,16 @@
 use std::{
     env, fs,
     io::{self, Write as _},
+    net::TcpStream,
+    os::unix::fs::PermissionsExt as _,
     path::Path,
     process::Command,
 };
 
+use rustix::process::Signal;
 use serde_json::json;
 
-use super::{Pty, Terminal, chromium::Browser, folder, laggard};
+use super::{Pty, Terminal, chromium::Browser, folder, laggard, with};
 
 /// News take ten minutes, so that every read elsewhere is stale.
 const PRESET: &str = "\
@@ -112,9 +115,51 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
     phone.wait_text("You were taken out of the class");
     joins(&mut phone);
     screen.wait_text("@Ada");
-    phone.press("leave the class");
+    leaves(&mut phone);
     phone.wait("!document.getElementById('join').hidden");
     screen.wait_text("Nobody has joined yet");
+}
+
+/// The link has no frame, as answers have, and one tap does not leave.
+fn leaves(phone: &mut Browser) {
+    let frame = phone.run("getComputedStyle(document.getElementById('leave')).borderTopWidth");
+    assert_eq!(frame, "0px");
+    phone.press("leave the class");
+    phone.press("stay");
+    assert_eq!(phone.run("fetch('/class', {method: 'POST', body: '{}'}).then(answer => answer.status)"), 200);
+    phone.press("leave the class");
+    phone.press("yes, leave");
+}
+
+#[test]
+fn no_terminal_gets_the_admin_code_and_a_private_file_has_it() {
+    if !is_inside("class::no_terminal_gets_the_admin_code_and_a_private_file_has_it") {
+        return;
+    }
+    for (arguments, keys, last) in [
+        (&["--serve=lan", "lesson-quorum"][..], "J\r", "copied the admin code"),
+        (&["serve", "user-profile", "lan"], "", "admin code"),
+    ] {
+        let state = folder("admin-code");
+        let mut command = with(arguments);
+        command.env("XDG_STATE_HOME", &state);
+        let mut pty = Pty::start(command, 200, 40);
+        pty.wait("the start", |terminal| terminal.text().contains(if keys.is_empty() { last } else { "t=" }));
+        pty.send(keys);
+        pty.wait_text(last);
+        let file = state.join("laggard/admin-code-8080");
+        let code = fs::read_to_string(&file).expect("a file with the code");
+        assert_eq!(fs::metadata(&file).expect("a file").permissions().mode() & 0o077, 0);
+        let mut stream = TcpStream::connect("10.1.2.3:8080").expect("a server");
+        let head =
+            format!("Host: 10.1.2.3:8080\r\nConnection: close\r\nAuthorization: Bearer {}", code.trim());
+        write!(stream, "GET /state HTTP/1.1\r\n{head}\r\n\r\n").expect("sent");
+        assert!(io::read_to_string(stream).expect("an answer").starts_with("HTTP/1.1 200"));
+        // All bytes, also those above the screen, which Ctrl-Z and the end uncover.
+        assert!(!String::from_utf8_lossy(pty.look().raw()).contains(code.trim()), "{arguments:?}");
+        pty.signal(Signal::KILL);
+        pty.wait_exit();
+    }
 }
 
 fn joins(phone: &mut Browser) {
