@@ -27,12 +27,12 @@ x-shared:
       description: 'the replica holds versions that conflict: these are all of them'
       content: {application/json: {schema: {type: array}}}
     '304': &304 {description: the replica holds the version that `If-None-Match` names}
-    '400': &400 {description: 'the server does not understand the request, or cannot do it; or it has no `Host`, or two', content: *problem}
+    '400': &400 {description: 'the server does not understand the request, or cannot do it; or it has no `Host`, or two; or a key or a value is blank or has an invisible character', content: *problem}
     '401': &401 {description: 'the request comes from a network, without a code or with a wrong one; `WWW-Authenticate` names the scheme', content: *problem}
     '403': &403
       description: >-
         the request comes from a page of another site, or names an unknown host; or it has the code of the class, and only the
-        teacher may do this
+        teacher may do this; or it writes a key of a story, or of another participant
       content: *problem
     '404': &404 {description: 'nobody has written it, or the replica has not heard of it yet', content: *problem}
     '405': {description: 'the address takes another method: `Allow` names them'}
@@ -51,7 +51,7 @@ x-shared:
       description: >-
         too many requests, wrong codes, clients or new keys came from one address of the network: `Retry-After` says how long to wait
       content: *problem
-    '500': &500 {description: the program has a bug, content: *problem}
+    '500': &500 {description: 'the disk failed while the journal took the write, which may have happened; or the program has a bug', content: *problem}
     '501': &501
       description: 'the write has a condition, and no leader judges it: only presets with a primary or with regions have one'
       content: *problem
@@ -61,7 +61,7 @@ x-shared:
         `Prefer: wait=60` waits for the clock
       content: *problem
     '504': &504 {description: 'no answer in time: the write may have happened, may still happen, or never', content: *problem}
-    '507': &507 {description: 'the run has as many keys or clients as it may have, or the address as many places', content: *problem}
+    '507': &507 {description: 'the run has as many keys or clients as it may have, or the address as many places; or the disk is full, and the journal cannot keep the write', content: *problem}
   any: &any {'400': *400, '401': *401, '403': *403, '408': *408, '429': *429}
   read: &read {'300': *300, '304': *304, '404': *404, '409': *409, '503': *503, '504': *504, '507': *507}
   write: &write {'404': *404, '409': *409, '412': *412, '413': *413, '501': *501, '503': *503, '504': *504, '507': *507}
@@ -246,7 +246,7 @@ paths:
       summary: Everything that a phone shows, whenever it changes (server-sent events).
       responses: {<<: *any, '200': *events}
     post:
-      summary: Reads or writes the key on the screen.
+      summary: Reads or writes the key on the screen, or the participant's own key.
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/$defs/OperationRequest'}}}}
       responses: {<<: [*any, *write], '200': *json}
   /vote:

@@ -156,6 +156,7 @@ impl Pictures {
 impl Server {
     fn alone() -> io::Result<Self> {
         let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+        command.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
         let mut child = command.args(["serve", "user-profile"]).stdout(Stdio::piped()).spawn()?;
         let mut line = String::new();
         io::BufReader::new(child.stdout.take().expect("a pipe")).read_line(&mut line)?;
@@ -170,6 +171,7 @@ impl Server {
         let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_laggard"));
         command.args([&format!("--serve={address}"), "user-profile"]);
         command.env("TERM", "xterm-256color");
+        command.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
         let child = pair.slave.spawn_command(command).expect("a program");
         let mut output = pair.master.try_clone_reader().expect("a reader");
         let pictures = Arc::new(Mutex::new(Pictures::since(Instant::now())));

@@ -83,7 +83,7 @@ fn a_call_for_a_new_key_costs_the_same_however_many_keys_there_are() {
                 at: Some(NodeId::at(key % 3)),
                 key: format!("key{key}").into(),
                 action: write(),
-                expected_write: None,
+                caller: laggard::lab::CallerKind::Presenter,
                 level: None,
                 when_paused: PausedClockPolicy::Advance,
                 cause: CommandSource::Program,

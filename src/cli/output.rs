@@ -7,8 +7,8 @@ use std::{
 
 use crate::{
     scenario::problem::quoted,
-    system::{WriteMode, write_whole_file},
     system::describe_io_error,
+    system::{WriteMode, write_whole_file},
 };
 
 /// The exit status for refused input or arguments.

@@ -32,15 +32,17 @@ pub(super) struct ServerState {
 type ResumedSession = (Arc<SavedRun>, JournalFile);
 
 pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> u8 {
+    crate::system::survive_file_size_limit();
     let folder = JournalFolder::of_user(|name| std::env::var_os(name));
     let Some((scenario, resumed)) = find_run(args, folder.as_ref(), out) else { return EXIT_REFUSED };
     let earlier: Option<ServerState> = resumed.as_ref().and_then(|(run, _)| run.state(StatePart::Server));
     let address = args.address.or(earlier.as_ref().map(|earlier| earlier.address));
     let listening = address.map_or_else(|| serve::parse_address(""), Ok);
-    let (listener, mut server) = match listening.and_then(|at| serve::listen(at, args.code.as_deref(), &args.host)) {
-        Ok(served) => served,
-        Err(why) => return out.refuse(&why),
-    };
+    let (listener, mut server) =
+        match listening.and_then(|at| serve::listen(at, args.code.as_deref(), &args.host)) {
+            Ok(served) => served,
+            Err(why) => return out.refuse(&why),
+        };
     server.clock = if args.when_asked { ClockMode::OnRequest } else { ClockMode::WallClock };
     if let (Some(codes), Some(old)) = (&mut server.codes, earlier.and_then(|earlier| earlier.codes)) {
         *codes = AccessCodes { join: args.code.clone().unwrap_or(old.join), ..old };

@@ -27,8 +27,9 @@ use crate::{
 };
 
 use super::{
-    CallError, ClockState, CommandSource, CopyCall, ExternalCall, JournalFile, JournalWriter, Laboratory,
-    LaboratoryOptions, LaboratoryRequest, SavedRun, Snapshot, Speed, StatePart, laboratory::PendingCall,
+    CallError, ClockState, CommandSource, CopyCall, CopyOperation, ExternalCall, JournalFile, JournalWriter,
+    Laboratory, LaboratoryOptions, LaboratoryRequest, SavedRun, Snapshot, Speed, StatePart,
+    laboratory::PendingCall,
 };
 
 /// The other ends of the actor's channels.
@@ -341,7 +342,13 @@ impl Actor {
                 self.client_count() != clients
             }
             ActorMessage::CopyCall(call, responder) => {
-                self.answers.push((responder, self.laboratory.answer_from_copy(call)));
+                let writes = matches!(&call.operation, CopyOperation::OwnKey { action, .. } if *action != KeyOperation::Read);
+                let room = if writes { self.reserve_journal() } else { Ok(()) };
+                self.answers.push((
+                    responder,
+                    None,
+                    room.and_then(|()| self.laboratory.answer_from_copy(call)),
+                ));
                 false
             }
             ActorMessage::Commands(commands, cause, responder) => {

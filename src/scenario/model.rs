@@ -4,7 +4,10 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{file::{Lesson, PhoneAccess}, what_if::PresetChange};
+use super::{
+    file::{Lesson, PhoneAccess},
+    what_if::PresetChange,
+};
 use crate::{
     action::{ClientSpec, ClusterSettings, Command, Condition},
     base::{ClientId, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime},

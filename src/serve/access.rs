@@ -17,7 +17,7 @@ use super::{
     problem::{HttpError, HttpResult},
 };
 use crate::{
-    classroom::participants::Classroom,
+    classroom::participants::{Classroom, ParticipantStatus},
     lab::{AccessCodes, ServerInfo},
 };
 
@@ -26,7 +26,7 @@ use crate::{
 enum AccessRole {
     /// Without a code: sees the page that asks for one.
     Anonymous,
-    /// With the code of the class: reads and writes.
+    /// With the code of the class, or as its participant: reads and writes.
     Student,
     /// With the admin code, or on a server that only this machine reaches: sees everything and changes the cluster.
     Teacher,
@@ -139,9 +139,14 @@ impl AccessControl {
         let (codes, headers) = (self.server.codes.as_ref(), &request.headers);
         let sent_codes = request_codes(query_code, headers);
         let role = codes.map_or(AccessRole::Teacher, |codes| best_role(codes, &sent_codes));
-        let is_admitted = role == AccessRole::Teacher || self.has_pass(headers);
+        let class = self.class.state();
+        let participant = cookie(headers, TOKEN_COOKIE).and_then(|token| class.by_token(token));
+        // After `U` the phones of the restored class still have the code of the earlier program.
+        let has_joined = participant.is_some_and(|it| it.status == ParticipantStatus::Here);
+        let role = if has_joined { role.max(AccessRole::Student) } else { role };
+        let is_admitted = role == AccessRole::Teacher || has_joined || self.has_pass(headers);
         let sender = if is_admitted { SenderKind::Admitted } else { SenderKind::Stranger };
-        let participant = || Some(self.class.state().by_token(cookie(headers, TOKEN_COOKIE)?)?.number);
+        let participant = || participant.map(|it| it.number);
         if peer.exceeds_rate_limit(sender, participant) {
             let detail = format!("More than {MAX_REQUESTS} requests came from your address within a second.");
             return Err(HttpError::too_many_requests(1, &detail));

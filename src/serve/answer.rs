@@ -122,7 +122,9 @@ impl From<CallError> for HttpError {
             | CallError::Closed => {
                 return Self::temporary(error.to_string(), error.advice());
             }
-            CallError::PausedDuringCall | CallError::Forgotten | CallError::NoAnswer => StatusCode::GATEWAY_TIMEOUT,
+            CallError::PausedDuringCall | CallError::Forgotten | CallError::NoAnswer => {
+                StatusCode::GATEWAY_TIMEOUT
+            }
             CallError::InvalidText => StatusCode::BAD_REQUEST,
             CallError::DiskFull(_) => StatusCode::INSUFFICIENT_STORAGE,
             CallError::NotKept => StatusCode::INTERNAL_SERVER_ERROR,

@@ -59,10 +59,10 @@ pub async fn run(
 ) -> io::Result<()> {
     listener.set_nonblocking(true)?;
     let listener = tokio::net::TcpListener::from_std(listener)?;
-    let service = Arc::new(ClusterService::new(handle, server.clock, Arc::clone(&class)));
+    let service = Arc::new(ClusterService::new(handle.clone(), server.clock, Arc::clone(&class)));
     tokio::spawn(expire_places(Arc::clone(&service)));
     let pass = random_token().map_err(|error| io::Error::other(error.detail))?;
-    let control = Arc::new(AccessControl { server, class, pass });
+    let control = Arc::new(AccessControl { server, class: Arc::clone(&class), pass });
     let sessions = middleware::from_fn_with_state(Arc::clone(&service), attach_session);
     let routes = endpoints()
         .fold(Router::new(), |router, (path, handlers)| {
@@ -80,7 +80,7 @@ pub async fn run(
             HttpError::new(StatusCode::METHOD_NOT_ALLOWED, "That address takes another method.", advice)
         })
         .layer(middleware::from_fn_with_state(Arc::clone(&service), track_participant))
-        .layer(middleware::from_fn_with_state((Arc::clone(&class), handle.clone()), keep_class))
+        .layer(middleware::from_fn_with_state((class, handle), keep_class))
         .layer(middleware::from_fn(read_body))
         .layer(middleware::from_fn_with_state(control, authorize))
         .with_state(service);

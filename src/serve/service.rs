@@ -112,7 +112,17 @@ impl ClusterService {
             ["phone", "GET", "PUT", "PATCH", "DELETE"].map(|word| CommandSource::Key(word.into()));
         tokio::spawn(publish_events(handle.snapshots.clone(), events.clone()));
         let (copy_operations, place_limits, admission_lock, replay_lock) = Default::default();
-        Self { handle, clock_mode, class, copy_operations, events, place_limits, admission_lock, replay_lock, command_sources }
+        Self {
+            handle,
+            clock_mode,
+            class,
+            copy_operations,
+            events,
+            place_limits,
+            admission_lock,
+            replay_lock,
+            command_sources,
+        }
     }
 
     pub(super) fn place_limits(&self) -> MutexGuard<'_, PlaceLimits> {
@@ -139,7 +149,8 @@ impl ClusterService {
             let detail = format!("A key has at most {MAX_KEY_LENGTH} characters, and no control characters.");
             return Err(HttpError::bad_request(detail, "Take another name."));
         }
-        let RequestContext { client, participant, address, at, level, max_wait, source, caller } = request.clone();
+        let RequestContext { client, participant, address, at, level, max_wait, source, caller } =
+            request.clone();
         let operation = action.kind();
         if let Some(level) = level {
             self.snapshot().view.settings.check_level(level, operation).map_err(|unfit| {

@@ -9,11 +9,11 @@ use std::{
 #[cfg(not(target_family = "wasm"))]
 use super::native::{IS_WEB_PAGE, process_id};
 #[cfg(unix)]
-use super::unix::{survive_file_size_limit, write_private};
+use super::unix::write_private;
 #[cfg(target_family = "wasm")]
-use super::web::{IS_WEB_PAGE, process_id, survive_file_size_limit, write_private};
+use super::web::{IS_WEB_PAGE, process_id, write_private};
 #[cfg(windows)]
-use super::windows::{survive_file_size_limit, write_private};
+use super::windows::write_private;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum WriteMode {
@@ -26,7 +26,7 @@ pub(crate) enum WriteMode {
 }
 
 pub(crate) fn write_whole_file(path: &Path, text: &str, mode: WriteMode) -> io::Result<()> {
-    survive_file_size_limit();
+    super::survive_file_size_limit();
     match mode {
         WriteMode::New => write_new(path, text),
         WriteMode::Replace => replace(path, text),

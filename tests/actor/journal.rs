@@ -154,7 +154,7 @@ fn call(client: &str, key: &str, value: Value) -> ExternalCall {
         at: None,
         key: key.into(),
         action: KeyOperation::Write { value, context: CausalContext::None, stamp: None },
-        expected_write: None,
+        caller: laggard::lab::CallerKind::Presenter,
         level: None,
         when_paused: PausedClockPolicy::Advance,
         cause: CommandSource::Program,

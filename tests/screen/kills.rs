@@ -170,6 +170,34 @@ fn names_votes_and_the_story_come_back() {
 }
 
 #[test]
+fn a_phone_stays_in_although_the_new_program_has_another_code() {
+    let (folder, port) =
+        (folder("kills-code"), free_address(5).rsplit(':').next().map(str::to_owned).expect("a port"));
+    let address = format!("127.0.34.5:{port}");
+    let open = |code: &str| {
+        start(command(&folder, &format!("0.0.0.0:{port} --host=127.0.0.1 --code={code}"), ""), 120, 36)
+    };
+    let pty = open("FIRST");
+    let (_, joined) =
+        request(&address, "POST /join?code=FIRST", "", r#"{"name": "Ada"}"#).expect("an answer");
+    let token =
+        joined.split_once("set-cookie: laggard=").expect("a cookie").1.split(';').next().unwrap_or_default();
+    let cookies = format!("Cookie: code=FIRST; laggard={token}\r\n");
+    let post = |body: &str| request(&address, "POST /class", &cookies, body).expect("an answer");
+    assert_eq!(post(r#"{"write": "green"}"#).0, 200);
+    kill(&pty);
+
+    let mut pty = open("SECOND");
+    assert_eq!(post("{}").0, 401);
+    pty.send("U");
+    pty.wait_text("the session is back");
+    pty.send(" ");
+    let (status, read) = post("{}");
+    assert!(status == 200 && read.contains("green"), "{read}");
+    assert_eq!(request(&address, "GET /kv/x", "Cookie: code=FIRST\r\n", "").expect("an answer").0, 401);
+}
+
+#[test]
 fn a_terminal_that_takes_no_output_stops_no_client() {
     let (folder, address) = (folder("kills-stalled"), free_address(4));
     let pty = start(command(&folder, &address, ""), 200, 55);

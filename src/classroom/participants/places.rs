@@ -2,11 +2,13 @@
 
 use std::{collections::BTreeMap, net::IpAddr, sync::Arc};
 
+use serde::{Deserialize, Serialize};
+
 /// An address with this many places is no crowd. It keeps those that it uses, also in a full class.
 pub const FEW_PLACES: usize = 4;
 
 /// A session that the header `Laggard-Session: new` began.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HttpSession {
     /// The name of its client: `session1`.
     pub name: Arc<str>,

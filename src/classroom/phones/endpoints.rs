@@ -171,8 +171,7 @@ pub(crate) async fn read_or_write(
         Some(text) => parse_for_screen(&snapshot, check_value(text)?)?,
     };
     let key = if is_own_key { &*participant.name } else { snapshot.key_name(snapshot.focus) };
-    let CompletedOperation { operation, place, .. } =
-        service.run_operation(&request, key, action).await?;
+    let CompletedOperation { operation, place, .. } = service.run_operation(&request, key, action).await?;
     let snapshot = service.snapshot();
     let at = if is_own_key { snapshot.view.position.at } else { operation.invoked.at.at };
     let listed = ListedOperation { operation, is_own_key, at, run_version: class.run_version };

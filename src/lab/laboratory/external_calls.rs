@@ -83,14 +83,15 @@ impl PendingCall {
 
 impl Laboratory {
     pub(in crate::lab) fn submit_call(&mut self, call: ExternalCall) -> Result<PendingCall, CallError> {
-        let ExternalCall { client, participant, at: node, key, action, level, when_paused, cause } = call;
+        let ExternalCall { client, participant, at: node, key, action, level, when_paused, cause, caller } =
+            call;
         if self.timeline.is_in_past() {
             return Err(CallError::InPast);
         }
         if self.replay.is_some() {
             return Err(CallError::Replaying);
         }
-        if call.caller == CallerKind::Class && self.phone_access() == PhoneAccess::OwnKey {
+        if caller == CallerKind::Class && self.phone_access() == PhoneAccess::OwnKey {
             return Err(CallError::StoryBegan);
         }
         if self.is_blocked_by_pause(when_paused) {

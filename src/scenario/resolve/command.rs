@@ -11,7 +11,7 @@ use crate::{
     scenario::{
         file::{
             ConsistencyLevelConfig, DeleteStep, MessageFaultKind, MessageStep, PartitionConfig,
-            PartitionStep, ReadStep, StepConfig, WriteContext, WriteStep,
+            PartitionStep, ReadStep, StepConfig, VersionPrecondition, WriteContext, WriteStep,
         },
         path::{DocumentPath, PathRef},
         problem::quoted,

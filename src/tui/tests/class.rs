@@ -10,7 +10,7 @@ use ratatui::{
 use crate::{
     action::{ClientOperation, ClientSpec, Command, KeyOperation},
     base::{ClientId, KeyId, NodeId},
-    classroom::participants::{AnswerState, ClassQuestion, NameVisibility, ParticipantStatus},
+    classroom::participants::{AnswerState, ClassQuestion, ParticipantStatus},
     lab::{AccessCodes, ClockMode, CommandSource, LaboratoryRequest, ServerInfo},
     scenario::{Scenario, builtin_presets, builtin_text},
     terminal::{
@@ -279,19 +279,4 @@ fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same(
     ))]);
     let text = stage.text(120, 36);
     assert!(text.contains("═ @11: ") || text.contains("─ @11: "), "on its card: {text}");
-}
-
-#[test]
-fn a_session_that_is_resumed_shows_nobodys_name() {
-    let mut stage = open();
-    for (name, shown) in [
-        ("ann", NameVisibility::Shown),
-        ("'@ada'", NameVisibility::Hidden),
-        ("'@ada'", NameVisibility::Hidden),
-    ] {
-        let text = format!("title: a test\ncluster: {{replicas: 3}}\nscript: [{{join: {{name: {name}}}}}]\n");
-        let session = Scenario::from_text("a session", text.as_bytes()).expect("a preset");
-        stage.ui.hide_participant_names(&session);
-        assert_eq!(stage.ui.class.state().names, shown, "{name}");
-    }
 }
