@@ -35,7 +35,8 @@ type Answer = (u16, String);
 impl Class {
     fn open(scenario: &Scenario, seed: Seed, names: &[&str]) -> Self {
         let runtime = Builder::new_current_thread().enable_all().build().expect("a runtime");
-        let (listener, server) = serve::listen(SocketAddr::from(([127, 0, 0, 1], 0)), None, &[]).expect("a port");
+        let (listener, server) =
+            serve::listen(SocketAddr::from(([127, 0, 0, 1], 0)), None, &[]).expect("a port");
         let address = listener.local_addr().expect("an address");
         let codes = Some(AccessCodes { join: "CLASS".into(), admin: "ADMIN".into() });
         let start =

@@ -20,7 +20,7 @@ use crate::{
     base::{NodeId, WriteId},
     data::{Value, Version},
     lab::CallError,
-    sim::{ClusterView, CommandError},
+    sim::CommandError,
 };
 
 pub(super) async fn get(
@@ -90,12 +90,11 @@ pub(super) async fn patch(
         let action = KeyOperation::Update(update);
         return Ok(write_response(service.run_operation(&request, &resource.key, action).await?));
     }
-    let snapshot = service.snapshot();
-    let precondition = parse_precondition(&headers, &resource, &snapshot.view)?;
+    let precondition = parse_precondition(&headers, &resource, &service).await?;
     let (held, at) = match precondition {
         None => read_versions(&service, &resource, &request).await?,
         Some(WritePrecondition::Version(expected)) => {
-            let read = request.clone().at_leader(&snapshot.view);
+            let read = request.clone().at_leader(&service.snapshot().view);
             let (held, at) = read_versions(&service, &resource, &read).await?;
             // The patch must merge into the named version. The leader judges again when it writes.
             if !held.iter().map(|version| version.id).eq([expected]) {
@@ -148,7 +147,7 @@ async fn write_context(
     resource: &Resource,
     request: &RequestContext,
 ) -> HttpResult<CausalContext> {
-    if let Some(precondition) = parse_precondition(headers, resource, &service.snapshot().view)? {
+    if let Some(precondition) = parse_precondition(headers, resource, service).await? {
         return Ok(CausalContext::Conditional(precondition));
     }
     let Some(text) = headers.get(CONTEXT) else { return Ok(request.causal_context()) };
@@ -157,10 +156,10 @@ async fn write_context(
 }
 
 /// The condition in `If-Match` or `If-None-Match`. An error if no leader can judge it.
-fn parse_precondition(
+async fn parse_precondition(
     headers: &HeaderMap,
     resource: &Resource,
-    view: &ClusterView,
+    service: &ClusterService,
 ) -> HttpResult<Option<WritePrecondition>> {
     let lines = |name| headers.get_all(name).iter().collect::<Vec<_>>();
     let precondition = match (&*lines(header::IF_NONE_MATCH), &*lines(header::IF_MATCH)) {
@@ -180,12 +179,12 @@ fn parse_precondition(
             ));
         }
     };
-    if !view.settings.protocol.has_conditional_writes() {
+    if !service.snapshot().view.settings.protocol.has_conditional_writes() {
         return Err(CallError::from(CommandError::NoConditionalWrites).into());
     }
     match precondition {
         // The write would create the key before the leader refuses it.
-        WritePrecondition::Version(expected) if !view.keys.iter().any(|key| **key == *resource.key) => {
+        WritePrecondition::Version(expected) if !service.has_key(&resource.key).await => {
             Err(version_mismatch(expected))
         }
         _ => Ok(Some(precondition)),

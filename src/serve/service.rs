@@ -139,6 +139,11 @@ impl ClusterService {
         Arc::clone(&self.handle.snapshots.borrow())
     }
 
+    pub(super) async fn has_key(&self, key: &str) -> bool {
+        let is_in = |snapshot: &Snapshot| snapshot.view.keys.iter().any(|known| **known == *key);
+        is_in(&self.snapshot()) || is_in(&*self.fresh_snapshot().await)
+    }
+
     pub(crate) async fn run_operation(
         &self,
         request: &RequestContext,

@@ -130,7 +130,7 @@ fn a_full_disk_refuses_writes_and_keeps_all_that_were_confirmed() {
 }
 
 #[test]
-fn names_votes_and_the_story_come_back() {
+fn names_votes_own_keys_and_the_story_come_back() {
     let (folder, address) = (folder("kills-class"), free_address(3));
     let mut pty = start(command(&folder, &address, ""), 120, 36);
     let join = |name: &str| {
@@ -154,19 +154,18 @@ fn names_votes_and_the_story_come_back() {
         terminal.text().lines().any(|line| line.contains("other") && line.contains(" 7"))
     });
     assert_eq!(vote(&ada, 0), 200);
+    assert_eq!(request(&address, "POST /class", &ada, r#"{"write": "mauve"}"#).expect("an answer").0, 200);
     kill(&pty);
 
     let mut pty = start(command(&folder, &address, ""), 120, 36);
     pty.send("U");
     pty.wait_text("1 of 2 phones have voted");
     assert_eq!(vote(&ben, 0), 200);
+    let (_, own) = request(&address, "POST /class", &ada, r#"{"own": true}"#).expect("an answer");
+    assert!(own.contains("mauve"), "Ada's own key has its value: {own}");
     pty.send("\r");
     pty.wait_text("Goodbye.");
     pty.wait_text("2 of 9");
-    pty.send(" ");
-    assert_eq!(request(&address, "POST /class", &ada, "{}").expect("an answer").0, 200);
-    let (_, history) = request(&address, "GET /history?format=json", "", "").expect("a history");
-    assert!(history.contains("@Ada") && !history.contains("leave"), "Ada has kept her client: {history}");
 }
 
 #[test]
