@@ -1,7 +1,7 @@
 //! What the engine costs, as ratios within one run: `cargo bench --bench engine [-- --full] [--steps N] [--w1 | --seeks]`.
 //!
 //! Workload W1: five replicas, 1,000 Poisson writes a second to random coordinators, 100 keys,
-//! last-write-wins, exponential delays of mean 10 ms, eight messages a write. The rows are explained in
+//! last-write-wins, exponential delays of mean 10 ms, eight messages a write. W2 adds nine reads at level ONE for each write. The rows are explained in
 //! `docs/performance.md`. Nothing here fails on time: the figures are for people.
 #![expect(clippy::print_stdout, reason = "a benchmark prints its table")]
 
@@ -9,13 +9,14 @@ mod clock;
 mod plain_loop;
 mod w1;
 
-use std::{hint::black_box, time::Duration};
+use std::{hint::black_box, sync::Arc, time::Duration};
 
 use clock::{cpu_time, median};
 use laggard::{
-    base::{NodeId, RandomPurpose, RunPosition, Seed, SimDuration, SimTime},
-    lab::{ClockState, Laboratory, LaboratoryOptions, StaleReadAction, Timeline},
+    base::{NodeId, Probability, RandomPurpose, RunPosition, Seed, SimDuration, SimTime},
+    lab::{self, ClockState, Laboratory, LaboratoryOptions, StaleReadAction, Timeline},
     net::{LatencyDistribution, LinkProfile, MessageSeedKey, Network},
+    scenario::Scenario,
     sim::{EventQueue, Fact, Simulation},
 };
 use plain_loop::PlainLoop;
@@ -44,10 +45,17 @@ fn main() {
     }
     println!("{messages} messages a row, median of {rounds} interleaved rounds, CPU time");
     compare_w1(messages, rounds);
+    compare("W2", &W2, (20_000, messages), rounds);
+    measure_short_runs();
     if arguments.iter().any(|argument| argument == "--w1") {
         return;
     }
-    compare_pending(messages.min(400_000), if full { 3 } else { 1 });
+    compare(
+        "W1 with delays of 100 s",
+        &PENDING,
+        (1_600_000, messages.min(400_000)),
+        if full { 3 } else { 1 },
+    );
     measure_seeks();
     report_memory();
 }
@@ -66,6 +74,22 @@ const ROWS: [(&str, Row); 10] = [
     ("500 replicas: looked at", || Box::new(Watched::new(500, DELAY))),
 ];
 
+const W2: [(&str, Row); 3] = [
+    ("W2: plain loop (= 1)", || Box::new(Plain(PlainLoop::new(5, 1e7).with_reads()))),
+    ("W2: simulation", || {
+        Box::new(Engine { simulation: Simulation::new(w2(), Seed(42)), facts: Vec::new() })
+    }),
+    ("W2: timeline", || Box::new(Line(Timeline::new(w2(), Seed(42))))),
+];
+
+fn w2() -> Arc<Scenario> {
+    let mut scenario = Arc::unwrap_or_clone(w1(5, DELAY));
+    if let Some(workload) = &mut scenario.workload {
+        (workload.mean_interval, workload.reads) = (SimDuration(100_000), Probability::percent(90));
+    }
+    Arc::new(scenario)
+}
+
 /// Rows with about 800,000 messages on their way: W1 with delays of 100 seconds.
 const PENDING: [(&str, Row); 4] = [
     ("800,000 pending: plain loop (= 1)", || Box::new(Plain(PlainLoop::new(5, 1e11)))),
@@ -76,7 +100,7 @@ const PENDING: [(&str, Row); 4] = [
 
 /// One row alone, for a profiler.
 fn run_only(word: &str, messages: u64) {
-    for (name, row) in ROWS.iter().chain(&PENDING).filter(|(name, _)| name.contains(word)) {
+    for (name, row) in ROWS.iter().chain(&W2).chain(&PENDING).filter(|(name, _)| name.contains(word)) {
         println!("{name}");
         row().run_to(messages);
     }
@@ -93,10 +117,11 @@ fn compare_w1(messages: u64, rounds: usize) {
     }
 }
 
-fn compare_pending(messages: u64, rounds: usize) {
-    let medians = interleave(&PENDING, 1_600_000, messages, rounds);
-    println!("\n{:42} {:>10} {:>8}", "W1 with delays of 100 s", "ns/message", "ratio");
-    for ((name, _), cost) in PENDING.iter().zip(&medians) {
+/// The first row is the plain loop.
+fn compare(title: &str, rows: &[(&str, Row)], (warm_up, messages): (u64, u64), rounds: usize) {
+    let medians = interleave(rows, warm_up, messages, rounds);
+    println!("\n{title:42} {:>10} {:>8}", "ns/message", "ratio");
+    for ((name, _), cost) in rows.iter().zip(&medians) {
         println!("{name:42} {cost:>10.0} {:>8.2}", cost / medians[0]);
     }
 }
@@ -105,7 +130,7 @@ type Row = fn() -> Box<dyn Subject>;
 
 /// Something that delivers messages.
 trait Subject {
-    /// Goes on until so many messages have arrived since the start.
+    /// Goes on until this number of messages has arrived since the start.
     fn run_to(&mut self, messages: u64);
 }
 
@@ -285,6 +310,21 @@ impl Subject for Watched {
             }
         }
     }
+}
+
+/// Whole runs of the preset `quorum` with their verdicts, each with another seed.
+fn measure_short_runs() {
+    const RUNS: u64 = 5_000;
+    let Ok(scenario) = Scenario::find("quorum").map(Arc::new) else { return };
+    let start = cpu_time();
+    for seed in (0..RUNS).map(Seed) {
+        let timeline = lab::run(&scenario, seed, |_, _| {}).timeline;
+        black_box(timeline.ledger().verdicts(timeline.simulation()));
+    }
+    println!(
+        "\nruns of quorum a second: {:.0}",
+        as_f64(RUNS) / cpu_time().saturating_sub(start).as_secs_f64()
+    );
 }
 
 /// Random seeks in a session of W1.

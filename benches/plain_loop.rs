@@ -1,5 +1,5 @@
-//! The yardstick: workload W1 as a straightforward dedicated loop over the standard library's heap, with
-//! nothing that W1 does not ask for: no faults, no causal contexts, no history.
+//! The yardstick: workloads W1 and W2 as a straightforward dedicated loop over the standard library's heap, with
+//! nothing that they do not ask for: no faults, no causal contexts, no history.
 
 use std::{cmp::Reverse, collections::BinaryHeap};
 
@@ -20,6 +20,9 @@ pub(crate) struct PlainLoop {
     sequence: u64,
     rng: Xoshiro256PlusPlus,
     mean_delay: f64,
+    /// The share of operations that read.
+    reads: f64,
+    found: u64,
     /// By replica and key: stamp and value.
     held: Vec<[(u64, u64); KEYS]>,
     acks: Vec<u64>,
@@ -35,6 +38,8 @@ impl PlainLoop {
             sequence: 0,
             rng: Xoshiro256PlusPlus::seed_from_u64(42),
             mean_delay,
+            reads: 0.0,
+            found: 0,
             held: vec![[(0, 0); KEYS]; replicas],
             acks: vec![0; replicas],
             writes: 0,
@@ -44,7 +49,12 @@ impl PlainLoop {
         plain
     }
 
-    /// Performs events until so many messages have arrived since the start.
+    /// As many writes as before, and nine reads for each.
+    pub(crate) fn with_reads(self) -> Self {
+        Self { reads: 0.9, ..self }
+    }
+
+    /// Performs events until this number of messages has arrived since the start.
     pub(crate) fn run_to(&mut self, messages: u64) {
         while self.messages < messages {
             let Some(Reverse((now, _, payload))) = self.heap.pop() else { return };
@@ -64,16 +74,21 @@ impl PlainLoop {
     }
 
     fn work(&mut self, now: u64) {
-        self.writes += 1;
+        let is_read = self.reads > 0.0 && self.rng.random::<f64>() < self.reads;
         let replicas = self.held.len() as u16;
         let from = self.rng.random_range(0..replicas);
         let key = self.rng.random_range(0..KEYS as u32);
-        let (stamp, value) = (now, self.writes);
-        self.store(from, key, (stamp, value));
-        for to in (0..replicas).filter(|to| *to != from) {
-            self.send(now, Payload::Write { to, from, key, stamp, value });
+        if is_read {
+            self.found ^= self.held[usize::from(from)][key as usize].1;
+        } else {
+            self.writes += 1;
+            let (stamp, value) = (now, self.writes);
+            self.store(from, key, (stamp, value));
+            for to in (0..replicas).filter(|to| *to != from) {
+                self.send(now, Payload::Write { to, from, key, stamp, value });
+            }
         }
-        let gap = self.exponential(GAP);
+        let gap = self.exponential(GAP * (1.0 - self.reads));
         self.push(now + gap, Payload::Work);
     }
 
@@ -102,6 +117,9 @@ impl PlainLoop {
 
     /// Keeps the compiler from leaving the work out.
     pub(crate) fn checksum(&self) -> u64 {
-        self.held.iter().flatten().fold(0, |sum: u64, (stamp, value)| sum.wrapping_add(stamp ^ value))
+        self.held
+            .iter()
+            .flatten()
+            .fold(self.found, |sum: u64, (stamp, value)| sum.wrapping_add(stamp ^ value))
     }
 }

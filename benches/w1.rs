@@ -10,9 +10,10 @@ use laggard::{
 
 pub(crate) const KEYS: usize = 100;
 
-/// Each write is one step for itself and one for each message.
+/// Each operation is one step, and each message is one. W2 has ten operations for each write.
 pub(crate) fn steps_for(messages: u64, scenario: &Scenario) -> u64 {
-    messages + messages / (2 * (scenario.replicas.len() as u64 - 1))
+    let has_reads = scenario.workload.as_ref().is_some_and(|workload| workload.reads != Probability::NEVER);
+    messages + messages / (2 * (scenario.replicas.len() as u64 - 1)) * if has_reads { 10 } else { 1 }
 }
 
 pub(crate) fn w1(replicas: usize, mean: SimDuration) -> Arc<Scenario> {
