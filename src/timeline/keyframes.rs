@@ -76,8 +76,8 @@ pub(super) struct Keyframes {
 /// Steps between two fresh keyframes; for a state that weighs more, as many as it weighs.
 pub(super) const INTERVAL: u64 = 1_024;
 const MAX_FRAMES: usize = 48;
-/// All frames together weigh at most this (some 50 MB), where that leaves [`MIN_FRAMES`].
-const MAX_WEIGHT: u64 = 1 << 20;
+/// All frames together weigh at most this (some 25 MB), where that leaves [`MIN_FRAMES`].
+const MAX_WEIGHT: u64 = 300_000;
 const MIN_FRAMES: usize = 3;
 
 impl Keyframe {
