@@ -61,7 +61,11 @@ fn remember(known: &mut Arc<Vec<Arc<Version>>>, version: &Arc<Version>, conflict
 
 impl Session {
     fn index_of(&self, key: KeyId) -> Result<usize, usize> {
-        self.memory.binary_search_by_key(&key, |(key, _)| *key)
+        match self.memory.get(key.index()) {
+            // The client has used every key up to this one.
+            Some((known, _)) if *known == key => Ok(key.index()),
+            _ => self.memory.binary_search_by_key(&key, |(key, _)| *key),
+        }
     }
 
     fn history(&self, key: KeyId) -> Option<&KeyHistory> {
@@ -104,11 +108,18 @@ impl Session {
 
     pub fn record_read(&mut self, key: KeyId, held: &KeyState, conflicts: ConflictResolution) {
         let memory = self.history_mut(key);
+        memory.last_version = Some(held.newest());
+        // Most reads return the same version as the last one.
+        if let (KeyState::One(version), [seen]) = (held, &memory.token.seen[..])
+            && Arc::ptr_eq(version, seen)
+            && !conflicts.keeps_siblings()
+        {
+            return;
+        }
         for version in held.versions() {
             remember(&mut memory.token.seen, version, conflicts);
         }
         memory.context.join(&held.history());
-        memory.last_version = Some(held.newest());
     }
 
     /// The version of `key` that it read or wrote last; within, `None` where it found nothing. `None` where it

@@ -17,6 +17,7 @@ impl<T> Default for OperationTable<T> {
 
 impl<T> OperationTable<T> {
     /// Adds an operation, or replaces its entry.
+    #[inline]
     pub fn insert(&mut self, op: OperationId, entry: T) {
         match self.find(op) {
             Ok(index) => self.0[index].1 = entry,
@@ -38,9 +39,11 @@ impl<T> OperationTable<T> {
         self.find(op).is_ok()
     }
 
+    #[inline]
     pub fn remove(&mut self, op: OperationId) -> Option<T> {
         let index = self.find(op).ok()?;
-        self.0.remove(index).map(|(_, entry)| entry)
+        let entry = if index + 1 == self.0.len() { self.0.pop_back() } else { self.0.remove(index) };
+        entry.map(|(_, entry)| entry)
     }
 
     pub fn len(&self) -> usize {

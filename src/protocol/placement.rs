@@ -135,8 +135,20 @@ impl<'a> Placement<'a> {
 
 /// The replicas of `key` in their order of preference, zone by zone if each zone has a ring.
 pub fn owners(placement: Placement<'_>, key: KeyId) -> impl Iterator<Item = NodeId> + Clone + '_ {
-    let ring = move |ring| placement.walk(ring, key).take_while(|(_, holds)| *holds);
-    (0..placement.ring_count()).flat_map(ring).map(|(node, _)| node)
+    // Nested iterators would cost several times as much, for each operation.
+    let (mut ring, mut nodes) = (0, placement.walk(0, key));
+    std::iter::from_fn(move || {
+        loop {
+            if let Some((node, true)) = nodes.next() {
+                return Some(node);
+            }
+            ring += 1;
+            if ring >= placement.ring_count() {
+                return None;
+            }
+            nodes = placement.walk(ring, key);
+        }
+    })
 }
 
 #[cfg(test)]

@@ -80,7 +80,8 @@ impl Simulation {
         let state = &self.clients[client.index()];
         let level = request.level.unwrap_or_else(|| state.level(&request.action, &self.settings));
         let required = self.settings.protocol.required(self.block_for(level, node).count, request, node);
-        let action = Arc::new(request.action.clone());
+        let is_read = matches!(request.action, KeyOperation::Read);
+        let action = if is_read { Arc::clone(&self.read_action) } else { Arc::new(request.action.clone()) };
         let open = OpenOperation {
             client,
             node,

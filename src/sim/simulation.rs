@@ -3,7 +3,7 @@
 use std::{mem, sync::Arc};
 
 use crate::{
-    action::{ClusterSettings, NodeStatus},
+    action::{ClusterSettings, KeyOperation, NodeStatus},
     base::{
         KeyId, LocalTime, MessageId, NodeId, OperationId, OperationTable, RandomPurpose, RunPosition, Seed,
         SimDuration, SimTime, WriteId,
@@ -52,6 +52,8 @@ pub struct Simulation {
     /// By client: its name and initial settings.
     pub(super) client_specs: Arc<Vec<ClientSpec>>,
     pub(super) open: OperationTable<OpenOperation>,
+    /// All reads share it, so a read needs no allocation.
+    pub(super) read_action: Arc<KeyOperation>,
     pub(super) keys: Arc<Vec<Arc<str>>>,
     pub(super) names: DisplayNames,
     pub(super) next_op: OperationId,
@@ -157,6 +159,7 @@ impl Simulation {
             held_messages: Vec::new(),
             stalled_connections: Vec::new(),
             open: OperationTable::default(),
+            read_action: Arc::new(KeyOperation::Read),
             next_op: OperationId(0),
             next_write: WriteId(0),
             next_message: MessageId(0),

@@ -16,7 +16,8 @@ use super::{
     ClientRequest, CoordinatorAction, LeaderlessMessage, LeaderlessReplica, OperationOutcome, Placement,
     ReplicaContext, ReplicaOutput, Timer, owners,
     quorum::{
-        accepts_hint, count_eligible, counting_stand_ins, is_met, nearest_replicas, shortage, stand_ins,
+        accepts_hint, count_eligible, counting_stand_ins, is_enough_alone, is_met, nearest_replicas,
+        shortage, stand_ins,
     },
     replica::PendingWrite,
 };
@@ -36,11 +37,13 @@ impl LeaderlessReplica {
         if !ctx.owns(key) && needs_replica_coordinator(ctx.inputs.settings, key, request.action.kind()) {
             return forward(request, ctx);
         }
-        let healthy = owners(ctx.inputs.placement, key).filter(|node| ctx.is_available(*node));
-        let healthy = healthy.chain(counting_stand_ins(key, ctx));
-        let shortage = shortage(request.block_for, &healthy, ctx.inputs.placement);
-        if let Some((required, alive)) = shortage.filter(|_| !accepts_hint(request, ctx.inputs)) {
-            return reply(op, client, OperationOutcome::Unavailable { required, alive }, ctx);
+        if !is_enough_alone(request, ctx) {
+            let healthy = owners(ctx.inputs.placement, key).filter(|node| ctx.is_available(*node));
+            let healthy = healthy.chain(counting_stand_ins(key, ctx));
+            let shortage = shortage(request.block_for, &healthy, ctx.inputs.placement);
+            if let Some((required, alive)) = shortage.filter(|_| !accepts_hint(request, ctx.inputs)) {
+                return reply(op, client, OperationOutcome::Unavailable { required, alive }, ctx);
+            }
         }
         match &*request.action {
             KeyOperation::Read => self.coordinate_read(request, ctx),
@@ -101,7 +104,7 @@ impl LeaderlessReplica {
         // A forwarded write may depend on data that has not come here yet. Then only the other replicas
         // count.
         let has_it = ctx.owns(key) && is_applied;
-        if has_it && is_met(block_for, [ctx.me].into_iter(), ctx.inputs.placement) {
+        if is_applied && is_enough_alone(request, ctx) {
             reply(op, client, answer, ctx);
         } else {
             let stand_ins = counting_stand_ins(key, ctx);

@@ -48,6 +48,12 @@ pub fn is_met(
     }
 }
 
+/// True if the coordinator holds the key, and the request needs no other replica.
+#[inline]
+pub(super) fn is_enough_alone(request: &ClientRequest, ctx: &ReplicaContext) -> bool {
+    ctx.owns(request.key) && is_met(request.block_for, [ctx.me].into_iter(), ctx.inputs.placement)
+}
+
 /// If the `alive` replicas are too few: how many are required, and how many there are. If each zone must have
 /// a quorum, these are the numbers of the first zone without one.
 pub(super) fn shortage(

@@ -18,7 +18,7 @@ use super::{
     ReplicaContext, Timer,
     causal::plausible_part,
     coordinate::{record_action, reply},
-    quorum::{counting_stand_ins, is_met, minimal_quorum, nearest_replicas},
+    quorum::{counting_stand_ins, is_enough_alone, is_met, minimal_quorum, nearest_replicas},
     replica::{PendingRead, ReadReply, ReadStage},
     tombstones::is_purgeable,
 };
@@ -36,10 +36,7 @@ impl LeaderlessReplica {
         let ClientRequest { op, cause, key, block_for, client, .. } = *request;
         let protocol = &ctx.inputs.settings.protocol;
         let asks = protocol.read_targets().unwrap_or_default();
-        if ctx.owns(key)
-            && !(protocol.has_read_repair() && asks == ReadTargets::All)
-            && is_met(block_for, [ctx.me].into_iter(), ctx.inputs.placement)
-        {
+        if !(protocol.has_read_repair() && asks == ReadTargets::All) && is_enough_alone(request, ctx) {
             let found = self.visible_state(key, ctx).into_owned();
             return reply(op, client, OperationOutcome::Found(found), ctx);
         }
