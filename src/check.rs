@@ -3,21 +3,19 @@
 //! and [`linear`] judge histories of clients from any source; [`run_history`] records a run. Nothing here changes the run.
 
 mod anomalies;
+mod anomaly_note;
 mod backtracking;
 mod conditions;
 #[cfg(test)]
 mod dice;
 pub mod history;
-mod key_ledger;
 mod ledger;
 pub mod linear;
 mod meters;
 mod models;
 #[cfg(test)]
 mod mutations;
-mod order;
 mod prediction;
-mod reached;
 pub mod run_history;
 mod sides;
 mod staleness_cause;
@@ -25,10 +23,9 @@ mod summary;
 mod verdict;
 mod write_outcomes;
 
-pub use anomalies::{Anomalies, Anomaly, AnomalyKind, Kindred};
+pub use anomalies::{Anomalies, Anomaly, AnomalyCount, AnomalyKind};
 pub use conditions::ConditionJudge;
-pub use key_ledger::{Atomicity, Discarded, Loss, Purge, Record, Staleness};
-pub use ledger::{Answered, Ledger, ReadRecord, Tally, Worst};
+pub use ledger::{Atomicity, FinishedOperation, Ledger, Loss, ReadRecord, Staleness, Tally, WriteRecord};
 pub use meters::{Bucket, Meters, Reads};
 pub use models::{ConsistencyChecker, ConsistencyModel, MAX_K};
 pub use prediction::{ForecastResult, StalenessForecast};

@@ -15,9 +15,10 @@ use std::{
 use crate::{
     action::SessionGuarantee,
     base::{ClientId, KeyId, LazyValue, NodeId, OperationId, RunPosition, WriteId},
+    sim::DisplayNames,
 };
 
-use super::{Evidence, order::Noted};
+use super::{Evidence, anomaly_note::AnomalyNote};
 
 /// What kind of thing went wrong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -57,36 +58,29 @@ pub struct Anomaly {
 
 /// All of one kind.
 #[derive(Debug, Clone)]
-pub struct Kindred {
+pub struct AnomalyCount {
     pub count: u64,
     pub first: Arc<Anomaly>,
 }
 
 /// The log.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 pub struct Anomalies {
-    chunks: VecDeque<Arc<Chunk>>,
+    /// The full chunks.
+    chunks: VecDeque<Arc<AnomalyChunk>>,
+    newest: AnomalyChunk,
     count: u64,
-    /// Those that occurred, the first that did first.
-    kinds: Vec<(AnomalyKind, Kindred)>,
+    /// In the order of their first anomalies.
+    kinds: Vec<(AnomalyKind, AnomalyCount)>,
 }
 
 /// Consecutive anomalies, described on the first access to one of them.
-#[derive(Clone, Default)]
-struct Chunk {
-    notes: Vec<Note>,
-    told: OnceLock<Vec<Arc<Anomaly>>>,
-}
-
-/// What an anomaly is told from.
-#[derive(Debug, Clone)]
-enum Note {
-    Told(Arc<Anomaly>),
-    /// Where clients keep no order, nearly every write is one.
-    Breach {
-        number: u64,
-        noted: Noted,
-    },
+#[derive(Clone)]
+struct AnomalyChunk {
+    first_number: u64,
+    notes: Vec<AnomalyNote>,
+    names: Arc<DisplayNames>,
+    described: OnceLock<Vec<Arc<Anomaly>>>,
 }
 
 const CHUNK: usize = 32;
@@ -128,90 +122,68 @@ impl Anomaly {
     }
 }
 
-impl Note {
-    fn at(&self) -> RunPosition {
-        match self {
-            Self::Told(anomaly) => anomaly.at,
-            Self::Breach { noted, .. } => noted.breach.at,
-        }
-    }
-
-    fn kind(&self) -> AnomalyKind {
-        match self {
-            Self::Told(anomaly) => anomaly.kind,
-            Self::Breach { noted, .. } => AnomalyKind::Broken(noted.breach.guarantee),
-        }
-    }
-
-    /// What one write is shown without, for one guarantee, is one anomaly.
-    fn told(&self) -> Arc<Anomaly> {
-        let (number, noted) = match self {
-            Self::Told(anomaly) => return Arc::clone(anomaly),
-            Self::Breach { number, noted } => (*number, noted.clone()),
-        };
-        let broken = &noted.breach;
-        Arc::new(Anomaly {
-            number,
-            at: noted.breach.at,
-            kind: AnomalyKind::Broken(broken.guarantee),
-            key: broken.write.key,
-            node: broken.node,
-            client: Some(broken.client),
-            op: None,
-            write: Some(broken.write.id),
-            evidence: LazyValue::new(move || noted.evidence()),
-        })
-    }
-}
-
-impl fmt::Debug for Chunk {
+impl fmt::Debug for AnomalyChunk {
     /// Prints the same before and after the first access.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.notes.fmt(f)
     }
 }
 
-impl Chunk {
-    fn told(&self) -> &[Arc<Anomaly>] {
-        self.told.get_or_init(|| self.notes.iter().map(Note::told).collect())
+impl AnomalyChunk {
+    fn new(first_number: u64, names: Arc<DisplayNames>) -> Self {
+        Self { first_number, notes: Vec::new(), names, described: OnceLock::new() }
     }
 
-    fn push(&mut self, note: Note) {
-        if let Some(told) = self.told.get_mut() {
-            told.push(note.told());
-        }
-        self.notes.push(note);
+    fn describe(&self, index: usize) -> Arc<Anomaly> {
+        let (note, names) = (self.notes[index].clone(), Arc::clone(&self.names));
+        let AnomalyNote { at, key, node, client, op, .. } = note;
+        let (number, kind, write) = (self.first_number + index as u64, note.kind(), note.write());
+        let evidence = LazyValue::new(move || note.evidence(&names));
+        Arc::new(Anomaly { number, at, kind, key, node, client, op, write, evidence })
+    }
+
+    fn anomalies(&self) -> &[Arc<Anomaly>] {
+        self.described.get_or_init(|| (0..self.notes.len()).map(|index| self.describe(index)).collect())
     }
 }
 
 impl Anomalies {
-    /// Appends an anomaly and gives it its number. None is ever earlier than those in the log.
-    pub(super) fn push(&mut self, mut anomaly: Anomaly) {
-        anomaly.number = self.count + 1;
-        self.add(Note::Told(Arc::new(anomaly)));
+    pub(super) fn new(names: DisplayNames) -> Self {
+        let newest = AnomalyChunk::new(1, Arc::new(names));
+        Self { chunks: VecDeque::new(), newest, count: 0, kinds: Vec::new() }
     }
 
-    /// As [`Self::push`].
-    pub(super) fn push_breach(&mut self, noted: Noted) {
-        self.add(Note::Breach { number: self.count + 1, noted });
+    /// The run has new keys or clients.
+    pub(super) fn set_names(&mut self, names: DisplayNames) {
+        self.newest.names = Arc::new(names);
     }
 
-    fn add(&mut self, note: Note) {
+    /// Appends an anomaly. None is ever earlier than those in the log.
+    pub(super) fn push(&mut self, note: AnomalyNote) {
+        if self.newest.notes.len() == CHUNK {
+            let mut next = AnomalyChunk::new(self.count + 1, Arc::clone(&self.newest.names));
+            next.notes.reserve_exact(CHUNK);
+            if self.chunks.len() + 1 == MAX_CHUNKS {
+                self.chunks.pop_front();
+            }
+            self.chunks.push_back(Arc::new(std::mem::replace(&mut self.newest, next)));
+        }
+        let (kind, newest) = (note.kind(), &mut self.newest);
+        let index = newest.notes.len();
+        newest.notes.push(note);
+        if let Some(mut described) = newest.described.take() {
+            described.push(newest.describe(index));
+            newest.described = described.into();
+        }
         self.count += 1;
-        let kind = note.kind();
         match self.kinds.iter_mut().find(|(known, _)| *known == kind) {
-            Some((_, kindred)) => kindred.count += 1,
-            None => self.kinds.push((kind, Kindred { count: 1, first: note.told() })),
+            Some((_, anomalies)) => anomalies.count += 1,
+            None => self.kinds.push((kind, AnomalyCount { count: 1, first: newest.describe(index) })),
         }
-        if let Some(chunk) = self.chunks.back_mut().filter(|chunk| chunk.notes.len() < CHUNK) {
-            return Arc::make_mut(chunk).push(note);
-        }
-        if self.chunks.len() == MAX_CHUNKS {
-            self.chunks.pop_front();
-        }
-        let mut notes = Vec::with_capacity(CHUNK);
-        notes.push(note);
-        self.chunks.push_back(Arc::new(Chunk { notes, told: OnceLock::new() }));
+    }
+
+    fn chunks_from(&self, first: usize) -> impl DoubleEndedIterator<Item = &AnomalyChunk> {
+        self.chunks.range(first..).map(|chunk| &**chunk).chain([&self.newest])
     }
 
     /// How many there were, forgotten ones included.
@@ -220,13 +192,13 @@ impl Anomalies {
     }
 
     /// Those of one kind.
-    pub fn of(&self, kind: AnomalyKind) -> Option<&Kindred> {
-        self.kinds.iter().find(|(known, _)| *known == kind).map(|(_, kindred)| kindred)
+    pub fn of(&self, kind: AnomalyKind) -> Option<&AnomalyCount> {
+        self.kinds.iter().find(|(known, _)| *known == kind).map(|(_, anomalies)| anomalies)
     }
 
     /// The remembered ones, oldest first.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Arc<Anomaly>> {
-        self.chunks.iter().flat_map(|chunk| chunk.told())
+        self.chunks_from(0).flat_map(AnomalyChunk::anomalies)
     }
 
     /// Those that came to light in step `step`.
@@ -253,34 +225,39 @@ impl Anomalies {
 
     /// From the first of step `step` on.
     fn from(&self, step: u64) -> impl Iterator<Item = &Arc<Anomaly>> {
-        let ends_before = |chunk: &Arc<Chunk>| chunk.notes.last().is_none_or(|last| last.at().step < step);
-        let skip = self.chunks.partition_point(ends_before);
-        self.chunks.iter().skip(skip).flat_map(|chunk| chunk.told()).skip_while(move |a| a.at.step < step)
+        let ends_before =
+            move |chunk: &AnomalyChunk| chunk.notes.last().is_none_or(|last| last.at.step < step);
+        let chunks = self.chunks_from(self.chunks.partition_point(|chunk| ends_before(chunk)));
+        let chunks = chunks.filter(move |chunk| !ends_before(chunk));
+        chunks.flat_map(AnomalyChunk::anomalies).skip_while(move |anomaly| anomaly.at.step < step)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::SimTime;
+    use crate::{
+        base::{Seed, SimTime},
+        check::anomaly_note::AnomalyDetail,
+        scenario::Scenario,
+        sim::Simulation,
+    };
 
-    fn at(step: u64, kind: AnomalyKind) -> Anomaly {
-        Anomaly {
-            number: 0,
-            at: RunPosition { step, at: SimTime(step) },
-            kind,
-            key: KeyId(0),
-            node: NodeId(0),
-            client: Some(ClientId(0)),
-            op: None,
-            write: None,
-            evidence: LazyValue::new(Vec::new),
-        }
+    fn empty_log() -> Anomalies {
+        Anomalies::new(Simulation::new(Arc::new(Scenario::with_replicas(3)), Seed(1)).names())
+    }
+
+    fn at(step: u64, kind: AnomalyKind) -> AnomalyNote {
+        let (at, detail) = (
+            RunPosition { step, at: SimTime(step) },
+            AnomalyDetail::Described { kind, write: None, evidence: Vec::new() },
+        );
+        AnomalyNote { at, key: KeyId(0), node: NodeId(0), client: None, op: None, detail }
     }
 
     #[test]
     fn neighbours_are_found_by_step_and_those_of_one_step_count_as_one_stop() {
-        let mut log = Anomalies::default();
+        let mut log = empty_log();
         for step in [3, 3, 7, 9] {
             log.push(at(step, AnomalyKind::StaleRead));
         }
@@ -296,7 +273,7 @@ mod tests {
 
     #[test]
     fn a_long_log_forgets_its_oldest_but_neither_counts_nor_firsts() {
-        let mut log = Anomalies::default();
+        let mut log = empty_log();
         for step in 1..=10_000 {
             let kinds = AnomalyKind::ALL;
             log.push(at(step, kinds[usize::try_from(step).unwrap() % kinds.len()]));
@@ -311,7 +288,7 @@ mod tests {
 
     #[test]
     fn a_copy_keeps_what_it_had() {
-        let mut log = Anomalies::default();
+        let mut log = empty_log();
         log.push(at(1, AnomalyKind::StaleRead));
         let copy = log.clone();
         log.push(at(2, AnomalyKind::LostWrite));

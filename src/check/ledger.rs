@@ -1,13 +1,30 @@
-//! The ledger: follows the facts of a run and keeps, within bounds, what judging needs. It stands beside
-//! the simulation and is rewound with it; it never holds the whole history.
+//! The ledger follows the facts of a run and judges it. It is rewound with the run, so its size is bounded.
+//!
+//! It asks the simulation two things: what a replica holds, and if a message or a hint can still bring a write.
+//!
+//! ```text
+//! state           the ledger's fields            queries      its answers
+//! observe         a fact → the two histories     guarantees   the four session guarantees
+//! key_history     the writes of one key          staleness    how far a state is behind
+//! client_history  what one client has done       losses       the outcome of each write
+//! write_record    one write                      suspects     the step in which a write is lost
+//! forgotten       the rule for forgetting, and a summary of older writes
+//! ```
 
-mod answers;
-mod asking;
-mod book;
-mod noting;
-mod spreading;
-mod watch;
+mod client_history;
+mod forgotten;
+mod guarantees;
+mod key_history;
+mod losses;
+mod observe;
+mod queries;
+mod staleness;
+mod state;
+mod suspects;
+mod write_record;
 
-pub(super) use asking::is_kept;
-pub use book::{Answered, Ledger, ReadRecord, Tally, Worst};
-use book::{Asked, MAX_ANSWERED};
+pub use key_history::Atomicity;
+pub use losses::Loss;
+pub use staleness::Staleness;
+pub use state::{FinishedOperation, Ledger, ReadRecord, Tally};
+pub use write_record::WriteRecord;

@@ -2,11 +2,8 @@
 //! rewound with the run, so this is small and of one size however long the run: when the buckets of time are full, two
 //! become one.
 
-use std::collections::BTreeMap;
-
 use crate::{
-    action::KeyOperation,
-    base::{OperationId, SimDuration, SimTime},
+    base::{SimDuration, SimTime},
     protocol::MessageKind,
     sim::{EventKind, Fact, OperationOutcome},
 };
@@ -25,10 +22,6 @@ pub struct Meters {
     /// Messages sent, each kind in its own place.
     sent: Vec<(MessageKind, u64)>,
     ages: [Reads; AGES],
-    /// By key: when a write of it was acknowledged last.
-    acknowledged: Vec<Option<SimTime>>,
-    /// Reads under way: how long before them that was.
-    open: BTreeMap<OperationId, SimDuration>,
 }
 
 /// A stretch of time.
@@ -80,12 +73,7 @@ impl Meters {
     pub fn observe(&mut self, fact: &Fact, ledger: &Ledger) {
         match &fact.kind {
             EventKind::Sent { kind, .. } => self.count(*kind),
-            EventKind::Asked { op, key, action: act, .. } if **act == KeyOperation::Read => {
-                if let Some(Some(written)) = self.acknowledged.get(key.index()) {
-                    self.open.insert(*op, fact.at.at.since(*written));
-                }
-            }
-            EventKind::Answered { op, outcome } => self.answered(*op, outcome, fact.at.at, ledger),
+            EventKind::Answered { outcome, .. } => self.answered(outcome, fact.at.at, ledger),
             _ => {}
         }
     }
@@ -136,33 +124,16 @@ impl Meters {
         self.sent[place] = (kind, self.sent[place].1 + 1);
     }
 
-    fn answered(&mut self, op: OperationId, outcome: &OperationOutcome, at: SimTime, ledger: &Ledger) {
-        let age = self.open.remove(&op);
+    fn answered(&mut self, outcome: &OperationOutcome, at: SimTime, ledger: &Ledger) {
         let bucket = self.bucket(at);
         let bucket = &mut self.buckets[bucket];
-        if outcome.is_ok() {
-            bucket.answered += 1;
-        } else {
-            bucket.failed += 1;
-        }
-        let Some(answered) = ledger.answered(op) else { return };
-        match outcome {
-            OperationOutcome::Written(_) | OperationOutcome::Waited { .. } => {
-                let place = answered.key.index();
-                self.acknowledged.resize(self.acknowledged.len().max(place + 1), None);
-                self.acknowledged[place] = Some(at);
+        *if outcome.is_ok() { &mut bucket.answered } else { &mut bucket.failed } += 1;
+        if let (OperationOutcome::Found(_), Some(read)) = (outcome, &ledger.last_read) {
+            let by_age = read.age.map(|age| &mut self.ages[class_of(age)]);
+            for reads in by_age.into_iter().chain([&mut bucket.reads]) {
+                reads.all += 1;
+                reads.stale += u64::from(read.staleness.is_some());
             }
-            OperationOutcome::Found(_) => {
-                let stale = u64::from(answered.staleness.is_some());
-                bucket.reads.all += 1;
-                bucket.reads.stale += stale;
-                if let Some(age) = age {
-                    let class = &mut self.ages[class_of(age)];
-                    class.all += 1;
-                    class.stale += stale;
-                }
-            }
-            _ => {}
         }
     }
 

@@ -4,20 +4,20 @@
 //!
 //! ```text
 //! recorder   facts → operations and faults
-//! shelf      a list that may forget its beginning and is cheap to copy
+//! chunked_log a list that may forget its beginning and is cheap to copy
 //! whole      a run as its clients saw it, with what the ledger and the log of anomalies say of each operation
 //! instants   the order of operations that touch
 //! modelled   operations → what a model (a register, a set) makes of them, by processes as Jepsen numbers them
 //! ```
 
+mod chunked_log;
 mod instants;
 mod modelled;
 mod recorder;
-mod shelf;
 mod whole;
 
+pub use chunked_log::{ChunkedLog, Nodes};
 pub(super) use instants::{FirstReturns, writer_at};
 pub use modelled::{Event, Modelled, Phase, Unmodelled};
 pub use recorder::Recorder;
-pub use shelf::{Nodes, Shelf};
 pub use whole::{Accepted, Fault, FaultKind, Point, RunHistory, RunOperation, Standing, Wrongs};

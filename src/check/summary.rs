@@ -10,7 +10,7 @@ use crate::{
 };
 
 use super::{
-    Anomaly, AnomalyKind, ConsistencyModel, Kindred, Ledger, Verdict, WriteOutcome, verdict::pluralize,
+    Anomaly, AnomalyCount, AnomalyKind, ConsistencyModel, Ledger, Verdict, WriteOutcome, verdict::pluralize,
 };
 
 /// The property that a verdict is about.
@@ -106,7 +106,7 @@ impl Ledger {
     }
 
     fn first_anomaly(&self, kind: AnomalyKind) -> Option<Arc<Anomaly>> {
-        self.anomalies().of(kind).map(|kindred| Arc::clone(&kindred.first))
+        self.anomalies().of(kind).map(|anomalies| Arc::clone(&anomalies.first))
     }
 
     fn guarantee_verdict(&self, guarantee: SessionGuarantee, simulation: &Simulation) -> PropertyVerdict {
@@ -134,13 +134,11 @@ impl Ledger {
     fn stale_reads_verdict(&self) -> PropertyVerdict {
         let (stale, reads) = (self.tally.stale_reads, self.tally.reads);
         let first = self.first_anomaly(AnomalyKind::StaleRead);
-        let says = match self.stalest_read {
-            (Some(versions), Some(time)) => format!(
-                "{stale} of {reads} reads; at worst {} and {} behind",
-                pluralize(versions.versions, "version"),
-                time.behind
-            ),
-            _ => format!("none of {}", pluralize(reads, "read")),
+        let (versions, time) = self.worst_staleness;
+        let says = if stale > 0 {
+            format!("{stale} of {reads} reads; at worst {} and {time} behind", pluralize(versions, "version"))
+        } else {
+            format!("none of {}", pluralize(reads, "read"))
         };
         let nothing = (reads == 0).then_some("nothing was read");
         judged(VerdictSubject::StaleReads, nothing, first, says)
@@ -178,7 +176,8 @@ impl Ledger {
 
     fn lost_writes_verdict(&self, simulation: &Simulation) -> PropertyVerdict {
         let logged = self.anomalies().of(AnomalyKind::LostWrite);
-        let lost = self.lost_writes(simulation).max(logged.map_or(0, |kindred: &Kindred| kindred.count));
+        let lost =
+            self.lost_writes(simulation).max(logged.map_or(0, |anomalies: &AnomalyCount| anomalies.count));
         let acknowledged = pluralize(self.tally.writes, "acknowledged write");
         let first = self.first_anomaly(AnomalyKind::LostWrite);
         let says = match lost {
@@ -208,7 +207,7 @@ impl Ledger {
             parts.push(format!("{} no longer followed", counts.unfollowed));
         }
         let says = format!("of {}: {}", counts.total(), parts.join(", "));
-        if counts.overwritten + counts.rolled_back + counts.lost == 0 {
+        if counts.losses() == 0 {
             return judged(subject, None, None, says);
         }
         PropertyVerdict {
@@ -224,7 +223,9 @@ impl Ledger {
     fn split_brain_verdict(&self) -> PropertyVerdict {
         let first = self.first_anomaly(AnomalyKind::SplitBrain);
         let says = match self.anomalies().of(AnomalyKind::SplitBrain) {
-            Some(kindred) => format!("two members took writes as primary at once, {}", times(kindred.count)),
+            Some(anomalies) => {
+                format!("two members took writes as primary at once, {}", times(anomalies.count))
+            }
             None => "no two members took writes as primary at once".into(),
         };
         let nothing = (self.tally.writes == 0).then_some(NO_WRITE);
@@ -254,7 +255,7 @@ impl Ledger {
         let (ok, all) = self.availability();
         let first = self.first_anomaly(AnomalyKind::Unavailable);
         let mut says = format!("{ok} of {} answered without error", pluralize(all, "operation"));
-        if let Some(sides) = self.told_by_side(simulation) {
+        if let Some(sides) = self.availability_by_side(simulation) {
             says = format!("{says}; while partitioned: {sides}");
         }
         let nothing = (all == 0).then_some("no operation has finished");

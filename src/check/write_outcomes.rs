@@ -88,6 +88,17 @@ impl WriteOutcomeCounts {
         *self.of_mut(outcome) += 1;
     }
 
+    /// This many writes had the outcome `before`, and now have the outcome `after`.
+    pub(super) fn change(&mut self, writes: u64, before: WriteOutcome, after: WriteOutcome) {
+        *self.of_mut(before) -= writes;
+        *self.of_mut(after) += writes;
+    }
+
+    /// The writes of which no copy is left.
+    pub(super) fn losses(&self) -> u64 {
+        self.overwritten + self.rolled_back + self.lost
+    }
+
     /// Adds all counts except `unfollowed`.
     pub(super) fn add(&mut self, other: &Self) {
         for outcome in WriteOutcome::ALL {

@@ -79,7 +79,7 @@ fn print_summary(report: &RunReport, out: &mut ConsoleOutput) {
     if let Some(end) = convergence_blocker(simulation).filter(|_| !simulation.converged()) {
         out.print(&format!("  open     whether the replicas will agree, until {end}\n"));
     }
-    if let Some(sides) = report.timeline.ledger().told_by_side(simulation) {
+    if let Some(sides) = report.timeline.ledger().availability_by_side(simulation) {
         let (answered, all) = report.timeline.ledger().availability();
         out.print(&format!("  answered {answered} of {all}; while partitioned: {sides}\n"));
     }

@@ -80,12 +80,17 @@ impl KeyState {
     pub fn digest(&self) -> u64 {
         match self {
             Self::Empty => 0,
-            Self::One(version) => u64::from(version.id.0) + 1,
+            Self::One(version) => Self::digest_of_write(version.id),
             Self::Siblings(siblings) => siblings.set.digest(),
             Self::VectorSiblings(shared) => shared.set.digest() ^ digest_vector(&shared.vector),
             Self::Crdt(state) if state.includes_initial_value() => digest_vector(state.seen()),
             Self::Crdt(state) => crate::base::mix(digest_vector(state.seen()) ^ 1),
         }
+    }
+
+    /// The digest of a state that holds this write alone.
+    pub fn digest_of_write(write: WriteId) -> u64 {
+        u64::from(write.0) + 1
     }
 
     pub fn is_empty(&self) -> bool {

@@ -42,6 +42,18 @@ pub enum CausalOrder {
     Concurrent,
 }
 
+impl CausalOrder {
+    /// The relation of the other version to this one.
+    #[must_use]
+    pub fn reversed(self) -> Self {
+        match self {
+            Self::After => Self::Before,
+            Self::Before => Self::After,
+            Self::Same | Self::Concurrent => self,
+        }
+    }
+}
+
 impl Version {
     pub fn relation(&self, other: &Self) -> CausalOrder {
         if self.id == other.id {
@@ -71,12 +83,15 @@ impl Version {
         self.context.covers(other.dot) || self.revisions.distance_from(&other.revisions).is_some()
     }
 
+    /// True for the reading of a counter or a set: its context contains its own dot.
+    pub fn is_reading(&self) -> bool {
+        self.dot.counter > 0 && self.context.covers(self.dot)
+    }
+
     /// True if a replica with this version learns nothing from `other`: they are the same, or this one
-    /// descends from it. If `other` is the reading of a counter or a set (its context contains its own dot),
-    /// everything that it had seen counts.
+    /// descends from it. If `other` is a reading, everything that it had seen counts.
     pub fn reflects(&self, other: &Self) -> bool {
-        let reading = other.dot.counter > 0 && other.context.covers(other.dot);
-        if reading {
+        if other.is_reading() {
             return self.context.includes(&other.context);
         }
         self.id == other.id || self.covers(other)

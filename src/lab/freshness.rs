@@ -8,7 +8,7 @@ use super::Timeline;
 use crate::{
     action::ClusterSettings,
     base::{KeyId, NodeId, WriteId},
-    check::{ForecastResult, Ledger, Record, Staleness, StalenessForecast, run_history::RunOperation},
+    check::{ForecastResult, Ledger, Staleness, StalenessForecast, WriteRecord, run_history::RunOperation},
     data::{CausalOrder, Version},
     net::Network,
     sim::Simulation,
@@ -111,7 +111,7 @@ pub(super) fn conflicting_write(timeline: &Timeline, version: &Version) -> Optio
         return None;
     }
     let accepted = timeline.ledger().find(version.id)?.accepted;
-    let is_resolved = |record: &Record| record.dropped_for.is_some_and(|(.., at)| at <= accepted);
+    let is_resolved = |record: &WriteRecord| record.dropped_for.is_some_and(|(.., at)| at <= accepted);
     let earlier = timeline.ledger().records(version.key);
     let earlier = earlier.filter(|record| record.accepted < accepted && !is_resolved(record));
     let last = earlier.max_by_key(|record| record.accepted)?;

@@ -3,7 +3,7 @@
 use crate::{
     action::{MessageFault, OperationKind},
     base::{ClientId, KeyId, NodeId, WriteId},
-    check::{Answered, pluralize},
+    check::{FinishedOperation, pluralize},
     data::{CrdtUpdate, Value, Version},
     protocol::{
         CoordinatorAction::{DigestsDiffered, Forwarded, Repaired, Speculated, StoodIn},
@@ -43,7 +43,7 @@ pub struct EventContext<'a> {
     /// The client of the fact's operation.
     pub client: Option<ClientId>,
     /// The fact's operation once it has ended.
-    pub operation: Option<&'a Answered>,
+    pub operation: Option<&'a FinishedOperation>,
     /// Why a replica kept one of two writes.
     pub overwrite: OverwriteReason,
     /// The fact's partition with its name and its sides.

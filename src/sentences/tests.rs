@@ -14,7 +14,7 @@ use crate::{
     base::{
         ClientId, KeyId, NodeId, OperationId, PartitionId, Probability, Seed, SimDuration, SimTime, WriteId,
     },
-    check::{Answered, DeliveryObstacle, MissingWriteTrace, Staleness, WriteOutcome},
+    check::{DeliveryObstacle, FinishedOperation, MissingWriteTrace, Staleness, WriteOutcome},
     data::{CausalOrder, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     protocol::{
@@ -106,13 +106,22 @@ fn outcomes() -> Vec<OperationOutcome> {
     ]
 }
 
-fn answered(act: KeyOperation, staleness: Option<Staleness>) -> Answered {
+fn answered(act: KeyOperation, staleness: Option<Staleness>) -> FinishedOperation {
     let (at, answered) = (SimTime(0), SimTime(1));
     let staleness = staleness.map(Arc::new);
-    Answered { op: OP, client: ALICE, node: AMS, key: X, act: Arc::new(act), at, answered, staleness }
+    FinishedOperation {
+        op: OP,
+        client: ALICE,
+        node: AMS,
+        key: X,
+        act: Arc::new(act),
+        at,
+        answered,
+        staleness,
+    }
 }
 
-fn event(kind: &EventKind, operation: &Answered, overwrite: OverwriteReason) -> String {
+fn event(kind: &EventKind, operation: &FinishedOperation, overwrite: OverwriteReason) -> String {
     let value = |write: WriteId| match write.0 {
         1 => Some(Value::text("jam")),
         2 => Some(Value::text("fig")),

@@ -81,7 +81,7 @@ impl Played {
     /// The first of the kinds that the log has.
     fn logged(&self, kinds: &[AnomalyKind]) -> Option<String> {
         let log = self.ledger.anomalies();
-        kinds.iter().find_map(|kind| log.of(*kind)).map(|kindred| kindred.first.told())
+        kinds.iter().find_map(|kind| log.of(*kind)).map(|anomalies| anomalies.first.told())
     }
 
     fn faults(&self) -> usize {

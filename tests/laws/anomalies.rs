@@ -167,7 +167,7 @@ fn what_is_in_the_log_happened_and_a_lost_write_never_comes_back() {
         watched.make(&plan.moves);
         prop_assert!(watched.mistakes.is_empty(), "{:#?}", watched.mistakes);
         for kind in AnomalyKind::ALL {
-            let count = watched.ledger.anomalies().of(kind).map_or(0, |kindred| kindred.count);
+            let count = watched.ledger.anomalies().of(kind).map_or(0, |anomalies| anomalies.count);
             *seen.borrow_mut().entry(kind).or_default() += count;
         }
         Ok(())
@@ -277,7 +277,7 @@ fn every_stale_read_and_every_broken_promise_is_in_the_log_once() {
         let mut watched = Watched::new(&plan);
         watched.make(&plan.moves);
         let log = watched.ledger.anomalies();
-        let stale = log.of(AnomalyKind::StaleRead).map_or(0, |kindred| kindred.count);
+        let stale = log.of(AnomalyKind::StaleRead).map_or(0, |anomalies| anomalies.count);
         prop_assert_eq!(stale, watched.ledger.tally.stale_reads);
         let of_promise = |client, guarantee| {
             let kind = AnomalyKind::Broken(guarantee);

@@ -237,8 +237,7 @@ fn check_fates(timeline: &Timeline, met: &mut WriteOutcomeCounts) -> Result<(), 
         })
     };
     for version in acked {
-        let Some(record) = ledger.find(version.id) else { continue };
-        let fate = ledger.outcome_of(record, simulation).expect("acknowledged");
+        let Some(fate) = ledger.write_outcome(version.key, version.id, simulation) else { continue };
         let key = version.key;
         let by_log = simulation.settings().conflict_resolution(key) == ConflictResolution::LogOrder;
         let owners: Vec<NodeId> = simulation.owners(key).collect();

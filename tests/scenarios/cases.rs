@@ -5,10 +5,10 @@
 use std::sync::Arc;
 
 use laggard::{
-    base::{KeyId, NodeId, Seed},
+    base::{KeyId, NodeId, Seed, SimDuration, SimTime},
     check::{
-        ConsistencyChecker, ConsistencyModel, LossReason, SideAvailability, StalenessForecast, Verdict,
-        VerdictSubject, WriteOutcomeCounts,
+        AnomalyKind, ConsistencyChecker, ConsistencyModel, LossReason, SideAvailability, StalenessForecast,
+        Verdict, VerdictSubject, WriteOutcomeCounts,
     },
     lab::{self, RunReport},
 };
@@ -165,7 +165,7 @@ fn whether_replicas_will_agree_is_open_until_the_partition_is_healed() {
 }
 
 #[test]
-fn who_is_served_is_told_by_side_of_a_partition() {
+fn availability_is_counted_for_each_side_of_a_partition() {
     let report = play(case!("availability-per-side"));
     let side = |names: &str, answered, all| {
         let replicas: Vec<NodeId> = names.chars().map(node).collect();
@@ -219,4 +219,29 @@ fn the_old_word_for_a_partition_means_the_same() {
         report.timeline.log().iter().map(|logged| logged.command.clone()).collect::<Vec<_>>()
     };
     assert_eq!(commands("cut"), commands("partition"));
+}
+
+#[test]
+fn a_write_is_lost_in_the_step_that_removes_its_last_useful_copy() {
+    for (preset, by) in [
+        (case!("ledger-lost-late"), SimTime::ZERO + SimDuration::millis(500)),
+        (case!("ledger-lost-untold"), SimTime::ZERO + SimDuration::secs(10)),
+    ] {
+        let report = play(preset);
+        let lost = report.timeline.ledger().anomalies().of(AnomalyKind::LostWrite).expect("a loss");
+        assert!(lost.count == 1 && lost.first.at.at < by, "{lost:?}");
+    }
+}
+
+#[test]
+fn a_rollback_also_takes_the_writes_that_the_ledger_has_forgotten() {
+    let timeline = play(case!("ledger-rollback-forgets")).timeline;
+    let outcomes = timeline.ledger().write_outcomes(timeline.simulation());
+    assert_eq!(outcomes, WriteOutcomeCounts { rolled_back: 61, ..WriteOutcomeCounts::default() });
+}
+
+#[test]
+fn the_order_of_writes_is_judged_after_a_lost_disk_and_under_a_wrong_clock() {
+    play(case!("ledger-order-after-disk"));
+    play(case!("ledger-order-by-skew"));
 }

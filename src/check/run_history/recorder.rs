@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Accepted, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation, Shelf};
+use super::{Accepted, ChunkedLog, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation};
 use crate::{
     action::{Command, KeyOperation},
     base::{NodeId, OperationId, RunPosition},
@@ -31,8 +31,8 @@ impl Recorder {
     /// One that keeps the newest [`NEWEST_OPERATIONS`] and [`NEWEST_FAULTS`], and a few more.
     pub fn of_newest() -> Self {
         let history = RunHistory {
-            operations: Shelf::of_newest(NEWEST_OPERATIONS),
-            faults: Shelf::of_newest(NEWEST_FAULTS),
+            operations: ChunkedLog::of_newest(NEWEST_OPERATIONS),
+            faults: ChunkedLog::of_newest(NEWEST_FAULTS),
             revision: 0,
         };
         Self { history, ..Self::default() }

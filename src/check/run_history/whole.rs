@@ -4,7 +4,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use super::shelf::{Nodes, Shelf};
+use super::chunked_log::{ChunkedLog, Nodes};
 use crate::{
     action::{Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee},
     base::{ClientId, KeyId, NodeId, OperationId, PartitionId, RunPosition, WriteId},
@@ -80,9 +80,9 @@ pub enum FaultKind {
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct RunHistory {
-    /// By invocation; what it has forgotten, [`Shelf::forgotten`] counts.
-    pub operations: Shelf<RunOperation>,
-    pub faults: Shelf<Fault>,
+    /// By invocation; what it has forgotten, [`ChunkedLog::forgotten`] counts.
+    pub operations: ChunkedLog<RunOperation>,
+    pub faults: ChunkedLog<Fault>,
     /// Grows with every change: a history with the same number of the same run is the same.
     pub revision: u64,
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use crate::{
     action::NodeStatus,
     base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimTime, WriteId},
-    check::Record,
+    check::WriteRecord,
     data::CausalOrder,
     lab::{EventCategory, Narrator, Timeline},
     protocol::MessageKind,
@@ -265,7 +265,7 @@ fn visible_values(
     let lacks = timeline.ledger().staleness(key, held, simulation).map_or_else(Vec::new, |it| it.missing);
     let ends = lane.iter().skip(1).map(|(from, _)| Some(*from)).chain([None]);
     let value = |((from, write), end): (&(SimTime, Option<WriteId>), Option<SimTime>)| {
-        let was_missing = |record: &&Record| {
+        let was_missing = |record: &&WriteRecord| {
             let arrived_later = record.reflected(node).zip(end).is_some_and(|(arrived, end)| arrived >= end);
             arrived_later || lacks.contains(&record.version.id)
         };
@@ -281,7 +281,7 @@ fn visible_values(
 /// Since when a replica that showed `shown` was behind `newer`: since the acknowledgement. For concurrent writes it is
 /// behind only once a replica had seen both. `None` if it was never behind: after a disk loss, a replica receives older
 /// writes again.
-fn stale_since(timeline: &Timeline, shown: Option<WriteId>, newer: &Record) -> Option<SimTime> {
+fn stale_since(timeline: &Timeline, shown: Option<WriteId>, newer: &WriteRecord) -> Option<SimTime> {
     let (_, acknowledged) = newer.acked?;
     let Some(shown) = shown.and_then(|write| timeline.ledger().find(write)) else {
         return Some(acknowledged);

@@ -61,8 +61,21 @@ impl Simulation {
                 ProtocolMessage::Leaderless(Message::Write { key, held, instead_of: Some(target), .. })
                     if is_new(*target, *key, held))
         };
+        // An exchange of many keys may bring new data, and still be too late for this write.
+        let comes_too_late = |message: &NetworkMessage| {
+            let ProtocolMessage::Leaderless(
+                Message::Sync { contents, .. } | Message::SyncReply { contents, .. },
+            ) = &message.body
+            else {
+                return false;
+            };
+            self.held(message.to, write.key).reflects(write, self.settings().conflict_resolution(write.key))
+                && !contents.iter().any(|(key, held)| *key == write.key && is_new(message.to, *key, held))
+        };
         let spreads = |message: &NetworkMessage| {
-            message.carries_write(write) && (self.brings_new_data(message, is_new) || becomes_hint(message))
+            message.carries_write(write)
+                && !comes_too_late(message)
+                && (self.brings_new_data(message, is_new) || becomes_hint(message))
         };
         let holds_back = |replica: &Replica| {
             let mut waiting = replica.leaderless().held_back();

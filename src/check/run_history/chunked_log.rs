@@ -13,7 +13,7 @@ use crate::base::{NodeId, NodeSet};
 
 /// The newest items of a list, in chunks of equal size: an index leads to its chunk without a search.
 #[derive(Debug, Clone)]
-pub struct Shelf<T, const CHUNK: usize = 16> {
+pub struct ChunkedLog<T, const CHUNK: usize = 16> {
     chunks: VecDeque<Arc<Vec<T>>>,
     /// Empty only where there is nothing at all.
     newest: Vec<T>,
@@ -22,20 +22,20 @@ pub struct Shelf<T, const CHUNK: usize = 16> {
     forgotten: u64,
 }
 
-impl<T, const CHUNK: usize> Default for Shelf<T, CHUNK> {
+impl<T, const CHUNK: usize> Default for ChunkedLog<T, CHUNK> {
     /// One that forgets nothing.
     fn default() -> Self {
         Self { chunks: VecDeque::new(), newest: Vec::new(), most: usize::MAX, forgotten: 0 }
     }
 }
 
-impl<T: PartialEq, const CHUNK: usize> PartialEq for Shelf<T, CHUNK> {
+impl<T: PartialEq, const CHUNK: usize> PartialEq for ChunkedLog<T, CHUNK> {
     fn eq(&self, other: &Self) -> bool {
         self.forgotten == other.forgotten && self.iter().eq(other.iter())
     }
 }
 
-impl<T, const CHUNK: usize> Shelf<T, CHUNK> {
+impl<T, const CHUNK: usize> ChunkedLog<T, CHUNK> {
     /// One that keeps about `most` of the newest things: never fewer, and up to a chunk more.
     pub(in crate::check) fn of_newest(most: usize) -> Self {
         Self { most: most.div_ceil(CHUNK) + 1, ..Self::default() }
@@ -89,18 +89,27 @@ impl<T, const CHUNK: usize> Shelf<T, CHUNK> {
     }
 }
 
-impl<T: Clone, const CHUNK: usize> Shelf<T, CHUNK> {
-    pub(in crate::check) fn push(&mut self, thing: T) {
+impl<T: Clone, const CHUNK: usize> ChunkedLog<T, CHUNK> {
+    #[inline]
+    pub(in crate::check) fn push(&mut self, item: T) {
         if self.newest.len() == CHUNK {
-            let full = std::mem::replace(&mut self.newest, Vec::with_capacity(CHUNK));
-            self.chunks.push_back(Arc::new(full));
-            if self.chunks.len() >= self.most
-                && let Some(oldest) = self.chunks.pop_front()
-            {
-                self.forgotten += oldest.len() as u64;
-            }
+            self.begin_chunk();
         }
-        self.newest.push(thing);
+        self.newest.push(item);
+    }
+
+    /// Takes over the memory of a forgotten chunk, unless a copy of the log still has that chunk.
+    #[inline(never)]
+    fn begin_chunk(&mut self) {
+        self.chunks.push_back(Arc::new(std::mem::take(&mut self.newest)));
+        if self.chunks.len() >= self.most
+            && let Some(oldest) = self.chunks.pop_front()
+        {
+            self.forgotten += oldest.len() as u64;
+            self.newest = Arc::into_inner(oldest).unwrap_or_default();
+            self.newest.clear();
+        }
+        self.newest.reserve_exact(CHUNK);
     }
 
     #[inline]
@@ -216,30 +225,30 @@ mod tests {
 
     #[test]
     fn it_keeps_the_newest_and_counts_what_it_forgot() {
-        let mut shelf: Shelf<u64> = Shelf::of_newest(40);
+        let mut log: ChunkedLog<u64> = ChunkedLog::of_newest(40);
         for n in 0..1_000_u64 {
-            shelf.push(n);
-            let kept: Vec<u64> = shelf.iter().copied().collect();
-            assert_eq!(kept, (shelf.forgotten()..=n).collect::<Vec<_>>());
+            log.push(n);
+            let kept: Vec<u64> = log.iter().copied().collect();
+            assert_eq!(kept, (log.forgotten()..=n).collect::<Vec<_>>());
             assert!(kept.len() as u64 >= 40.min(n + 1) && kept.len() <= 40 + 2 * 16);
-            assert_eq!((shelf.len(), shelf.last()), (kept.len(), Some(&n)));
-            assert!(kept.iter().enumerate().all(|(place, n)| shelf.get(place) == Some(n)));
-            assert_eq!(shelf.partition_point(|kept| *kept < n), kept.len() - 1);
+            assert_eq!((log.len(), log.last()), (kept.len(), Some(&n)));
+            assert!(kept.iter().enumerate().all(|(place, n)| log.get(place) == Some(n)));
+            assert_eq!(log.partition_point(|kept| *kept < n), kept.len() - 1);
         }
     }
 
     #[test]
     fn a_copy_keeps_what_it_had() {
-        let mut shelf: Shelf<i32> = Shelf::default();
+        let mut log: ChunkedLog<i32> = ChunkedLog::default();
         for n in 0..20 {
-            shelf.push(n);
+            log.push(n);
         }
-        let copy = shelf.clone();
-        *shelf.get_mut(3).expect("there") = 77;
-        shelf.push(20);
+        let copy = log.clone();
+        *log.get_mut(3).expect("there") = 77;
+        log.push(20);
         assert_eq!((copy.get(3), copy.len()), (Some(&3), 20));
-        assert_eq!((shelf.get(3), shelf.len()), (Some(&77), 21));
-        assert_ne!(copy, shelf);
+        assert_eq!((log.get(3), log.len()), (Some(&77), 21));
+        assert_ne!(copy, log);
     }
 
     #[test]

@@ -1,0 +1,188 @@
+//! What one client has written and read, as far as its guarantees depend on it.
+
+use std::{collections::VecDeque, sync::Arc};
+
+use crate::{
+    base::{ClientId, KeyId, RunPosition, WriteId},
+    check::Evidence,
+    data::{ConflictResolution, Version},
+};
+
+/// A client has two pasts: its acknowledged writes, and the results of its reads. This is also the index of each.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum PastKind {
+    Read = 1,
+    Written = 0,
+}
+
+pub(super) const PASTS: [PastKind; 2] = [PastKind::Written, PastKind::Read];
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct ClientHistory {
+    /// By guarantee.
+    pub(super) checks: [GuaranteeChecks; 4],
+    pub(super) pasts: [ClientPast; 2],
+    /// Its last operations with one version, the newest last.
+    pub(super) recent: VecDeque<RecentOperation>,
+    /// Its last operation has failed.
+    pub(super) is_unserved: bool,
+}
+
+/// How often a guarantee was put to the test, how often it did not hold, and the first evidence.
+#[derive(Debug, Clone, Default)]
+pub(super) struct GuaranteeChecks {
+    pub(super) count: u64,
+    pub(super) violations: u64,
+    pub(super) evidence: Vec<Evidence>,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct RecentOperation {
+    pub(super) key: KeyId,
+    pub(super) write: WriteId,
+    pub(super) kind: PastKind,
+    pub(super) asked_step: u64,
+    pub(super) answered: RunPosition,
+}
+
+/// The versions of all keys in one past, oldest first, as far as some replica may lack them.
+#[derive(Debug, Clone, Default)]
+pub(super) struct ClientPast {
+    pub(super) entries: VecDeque<PastEntry>,
+    /// The number of entries that it ever had.
+    pub(super) length: u32,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct PastEntry {
+    pub(super) number: u32,
+    pub(super) key: KeyId,
+    pub(super) write: WriteId,
+    /// The number of a later entry that includes this one; `u32::MAX` if there is none.
+    pub(super) replaced_by: u32,
+    /// The reading of a counter or a set includes more than its newest write.
+    pub(super) reading: Option<Arc<Version>>,
+}
+
+/// The two pasts of one client for one key, without the versions that later ones include. The ledger never forgets them.
+#[derive(Debug, Clone)]
+pub(super) struct KeySession {
+    pub(super) client: ClientId,
+    pub(super) known: KnownVersions,
+}
+
+pub(super) type KnownVersions = [Arc<Vec<KnownVersion>>; 2];
+
+#[derive(Debug, Clone)]
+pub(super) struct KnownVersion {
+    pub(super) version: Arc<Version>,
+    /// Of its [`PastEntry`].
+    pub(super) number: u32,
+    pub(super) since: RunPosition,
+}
+
+const MAX_EVIDENCE: usize = 8;
+const MAX_RECENT: usize = 64;
+pub(super) const MAX_PAST: usize = 64;
+/// The limit for concurrent versions of one key; the oldest is dropped.
+const MAX_KNOWN: usize = 4_096;
+
+impl ClientHistory {
+    pub(super) fn add_recent(&mut self, operation: RecentOperation) {
+        if self.recent.len() == MAX_RECENT {
+            self.recent.pop_front();
+        }
+        self.recent.push_back(operation);
+    }
+
+    /// The size of a clone, in units of about fifty bytes.
+    pub(super) fn weight(&self) -> usize {
+        let evidence: usize = self.checks.iter().map(|checks| checks.evidence.len()).sum();
+        6 + 3 * evidence + self.recent.len() + self.pasts[0].entries.len() + self.pasts[1].entries.len()
+    }
+}
+
+impl GuaranteeChecks {
+    pub(super) fn needs_evidence(&self) -> bool {
+        self.evidence.len() < MAX_EVIDENCE
+    }
+
+    pub(super) fn add_violation(&mut self, evidence: impl FnOnce() -> Evidence) {
+        self.violations += 1;
+        if self.needs_evidence() {
+            self.evidence.push(evidence());
+        }
+    }
+}
+
+impl ClientPast {
+    /// The entries that it had at this length, the newest first.
+    pub(super) fn at_length(&self, length: u32) -> impl Iterator<Item = &PastEntry> {
+        let end = match (self.entries.front(), self.entries.back()) {
+            (_, Some(newest)) if newest.number < length => self.entries.len(),
+            (Some(oldest), _) if oldest.number < length => {
+                self.entries.partition_point(|it| it.number < length)
+            }
+            _ => 0,
+        };
+        self.entries.range(..end).rev().filter(move |entry| entry.replaced_by >= length)
+    }
+
+    /// Drops the oldest entries while no replica can lack them, and makes room for one more.
+    pub(super) fn prune(&mut self, is_everywhere: impl Fn(&PastEntry) -> bool) {
+        while self.entries.front().is_some_and(&is_everywhere) {
+            self.entries.pop_front();
+        }
+        if self.entries.len() >= MAX_PAST {
+            self.entries.retain(|entry| entry.replaced_by == u32::MAX && !is_everywhere(entry));
+            self.entries.drain(..(self.entries.len() + 1).saturating_sub(MAX_PAST));
+        }
+    }
+
+    /// Adds a version to this past and to the known versions of its key.
+    pub(super) fn push(
+        &mut self,
+        known: &mut Vec<KnownVersion>,
+        (version, since): (&Arc<Version>, RunPosition),
+        conflicts: ConflictResolution,
+    ) {
+        let number = self.length;
+        known.retain(|old| {
+            let is_replaced = conflicts.covers(version, &old.version);
+            let may_be_listed = is_replaced && self.entries.front().is_some_and(|it| it.number <= old.number);
+            if may_be_listed && let Ok(index) = self.entries.binary_search_by_key(&old.number, |it| it.number)
+            {
+                self.entries[index].replaced_by = number;
+            }
+            !is_replaced
+        });
+        if known.len() == MAX_KNOWN {
+            known.remove(0);
+        }
+        let new = KnownVersion { version: version.without_dependencies(), number, since };
+        self.entries.push_back(new.entry());
+        known.push(new);
+        self.length += 1;
+    }
+}
+
+impl KnownVersion {
+    pub(super) fn entry(&self) -> PastEntry {
+        let Self { version, number, .. } = self;
+        let reading = version.is_reading().then(|| Arc::clone(version));
+        PastEntry { number: *number, key: version.key, write: version.id, replaced_by: u32::MAX, reading }
+    }
+}
+
+/// True if one of the known versions includes this one.
+#[inline]
+pub(super) fn is_known(
+    known: &[KnownVersion],
+    version: &Arc<Version>,
+    conflicts: ConflictResolution,
+) -> bool {
+    // A read mostly finds known versions, and those stand nearly in the order of their ids.
+    let same = known.binary_search_by_key(&version.id, |it| it.version.id).ok().map(|index| &known[index]);
+    same.is_some_and(|it| Arc::ptr_eq(&it.version, version))
+        || same.into_iter().chain(known).any(|it| conflicts.covers(&it.version, version))
+}

@@ -1,0 +1,385 @@
+//! The session guarantees (Terry et al. 1994; SEMANTICS §9).
+//!
+//! Read your writes and monotonic reads are judged at each answer. Last write wins can drop the later of two writes on its
+//! arrival, so a read can go back although the stamps are in order. A write is newer than another if its writer had written or
+//! read that one before, or if it was made on top of it. The order in which a client reads two writes makes neither newer.
+//!
+//! Monotonic writes and writes follow reads are judged at the replicas. They are broken when a replica shows a write without one
+//! that must come before it, even if no client reads there. A replica that has lost its disk is judged as any other. One that
+//! gets a key because N has grown is not judged by the writes that all earlier replicas of the key had.
+
+use std::sync::Arc;
+
+use super::{
+    client_history::{
+        KeySession, KnownVersion, MAX_PAST, PASTS, PastEntry, PastKind, RecentOperation, is_known,
+    },
+    key_history::KeyHistory,
+    state::{Ledger, OpenRequest},
+    write_record::WriteRecord,
+};
+use crate::{
+    action::SessionGuarantee,
+    base::{ClientId, KeyId, NodeId, RunPosition, WriteId},
+    check::{
+        Anomaly, AnomalyKind, Evidence,
+        anomaly_note::{AnomalyDetail, AnomalyNote, WriteOrigin, broken_order_text, broken_read_text},
+    },
+    data::{KeyState, Version},
+    sim::Simulation,
+};
+
+impl PastKind {
+    /// The guarantee by which a read must reflect this past.
+    fn read_guarantee(self) -> SessionGuarantee {
+        match self {
+            Self::Written => SessionGuarantee::ReadYourWrites,
+            Self::Read => SessionGuarantee::MonotonicReads,
+        }
+    }
+
+    /// The guarantee by which a write must follow this past.
+    pub(super) fn write_guarantee(self) -> SessionGuarantee {
+        match self {
+            Self::Written => SessionGuarantee::MonotonicWrites,
+            Self::Read => SessionGuarantee::WritesFollowReads,
+        }
+    }
+}
+
+impl Ledger {
+    /// Gives the newest read its own copy of the known versions, before they can change.
+    #[inline]
+    pub(super) fn copy_known_versions(&mut self) {
+        if let Some(request) = self.newest_read.take().and_then(|op| self.open.get_mut(op)) {
+            let history = &self.keys[request.key.index()];
+            let session = history.session_index(request.client).ok().map(|index| &history.sessions[index]);
+            request.known = Some(session.map(|session| session.known.clone()).unwrap_or_default());
+        }
+    }
+
+    /// A client has written or read these versions.
+    #[inline]
+    pub(super) fn remember(
+        &mut self,
+        request: &OpenRequest,
+        kind: PastKind,
+        versions: &[Arc<Version>],
+        at: RunPosition,
+    ) {
+        let (key, client) = (request.key.index(), &mut self.clients[request.client.index()]);
+        let index = self.keys[key].session_index(request.client).unwrap_or_else(|index| {
+            self.keys[key]
+                .sessions
+                .insert(index, KeySession { client: request.client, known: <_>::default() });
+            index
+        });
+        let (past, conflicts) = (&mut client.pasts[kind as usize], self.keys[key].conflicts);
+        for version in versions {
+            if !is_known(&self.keys[key].sessions[index].known[kind as usize], version, conflicts) {
+                past.prune(|entry| self.keys[entry.key.index()].is_everywhere(entry.write));
+                let known = Arc::make_mut(&mut self.keys[key].sessions[index].known[kind as usize]);
+                past.push(known, (version, at), conflicts);
+            }
+        }
+    }
+
+    /// Judges read your writes and monotonic reads.
+    #[inline]
+    pub(super) fn judge_read(
+        &mut self,
+        request: &OpenRequest,
+        found: &KeyState,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let history = &self.keys[request.key.index()];
+        let own = || history.session_index(request.client).ok().map(|index| &history.sessions[index].known);
+        let purged = found.is_empty().then(|| simulation.with_purged_tombstone(request.key, found));
+        let (shown, newer) = (purged.as_ref().unwrap_or(found), self.newer_than_found(request, found));
+        let Some(known) = request.known.as_ref().or_else(own) else { return };
+        let is_missing = |known: &&KnownVersion| !shown.reflects(&known.version, history.conflicts);
+        for kind in PASTS.into_iter().filter(|kind| !known[*kind as usize].is_empty()) {
+            let guarantee = kind.read_guarantee();
+            let checks = &mut self.clients[request.client.index()].checks[guarantee as usize];
+            checks.count += 1;
+            let missed =
+                known[kind as usize].iter().find(is_missing).map(|known| (&known.version, known.since));
+            let newer = newer.filter(|(operation, _)| operation.kind == kind);
+            let newer =
+                || newer.map(|(operation, index)| (&history.writes[index].version, operation.answered));
+            let Some((missed, first_read)) = missed.or_else(newer) else { continue };
+            checks.add_violation(|| {
+                let text =
+                    broken_read_text(guarantee, (request.client, request.key), found, &simulation.names());
+                Evidence { at, text }
+            });
+            let accepted = || history.record(missed.id).map(|record| record.accepted);
+            let since = if kind == PastKind::Read { Some(first_read) } else { accepted() };
+            let (asked, found, missed) = (request.at.at, found.clone(), Arc::clone(missed));
+            self.anomalies
+                .push(request.note(at, AnomalyDetail::BrokenRead { guarantee, asked, found, missed, since }));
+        }
+        if let Some((_, index)) = newer {
+            self.judge_reversal(request, (found, index), at, simulation);
+        }
+    }
+
+    /// An operation by which the client knows a newer write than the one found, and the index of that write.
+    #[inline]
+    fn newer_than_found(&self, request: &OpenRequest, found: &KeyState) -> Option<(RecentOperation, usize)> {
+        let KeyState::One(found) = found else { return None };
+        let history = &self.keys[request.key.index()];
+        // Only the same revision can be made by an earlier write.
+        let may_be_newer =
+            |write: WriteId| write > found.id || write < found.id && history.conflicts.keeps_revisions();
+        if history.writes.last()?.id == found.id && !history.conflicts.keeps_revisions() {
+            return None;
+        }
+        let found = history.record(found.id)?;
+        let own = || self.clients[request.client.index()].recent.iter().filter(|it| it.key == request.key);
+        let is_found_or_later = |write: WriteId| {
+            write == found.id || history.record(write).is_some_and(|later| later.replaces(found))
+        };
+        let had_read = |before: u64| {
+            own().any(|it| {
+                it.kind == PastKind::Read && it.answered.step < before && is_found_or_later(it.write)
+            })
+        };
+        let is_newer = |operation: &RecentOperation, later: &WriteRecord| match operation.kind {
+            _ if later.replaces(found) => true,
+            PastKind::Read => later.version.covers(&found.version),
+            PastKind::Written => {
+                found.writer() == Some(request.client) && later.follows(found)
+                    || had_read(operation.asked_step)
+            }
+        };
+        let newer = own().filter(|it| {
+            may_be_newer(it.write)
+                && it.answered.step < request.at.step
+                && history.record(it.write).is_some_and(|later| is_newer(it, later))
+        });
+        let last = newer.max_by_key(|it| (it.kind == PastKind::Written, it.answered.step))?;
+        let first = own().find(|it| (it.kind, it.write) == (last.kind, last.write))?;
+        Some((*first, history.index_of(last.write)?))
+    }
+
+    /// A read has found the earlier of two writes of one client, although its client knows the later. Monotonic writes are
+    /// broken if the earlier one beats the later, by a wrong clock. Each write is reported once for each replica.
+    fn judge_reversal(
+        &mut self,
+        request: &OpenRequest,
+        (held, newer): (&KeyState, usize),
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let (history, node) = (&self.keys[request.key.index()], request.node);
+        let (Some(earlier), later) =
+            (held.newest().and_then(|write| history.record(write)), &history.writes[newer])
+        else {
+            return;
+        };
+        let (guarantee, write) = (SessionGuarantee::MonotonicWrites, Some(earlier.id));
+        let kind = AnomalyKind::Broken(guarantee);
+        let is_reported =
+            |anomaly: &Arc<Anomaly>| (anomaly.kind, anomaly.write, anomaly.node) == (kind, write, node);
+        let is_reversed = later.replaces(earlier) && held.reflects(&later.version, history.conflicts);
+        let Some(writer) = later.writer().filter(|_| is_reversed && !self.anomalies.iter().any(is_reported))
+        else {
+            return;
+        };
+        let names = simulation.names();
+        let text = format!(
+            "{} was shown {} at {}, which {} had written before {}",
+            names.client(request.client),
+            names.write(&earlier.version),
+            names.node(node),
+            names.client(writer),
+            names.write(&later.version)
+        );
+        let evidence = Evidence { at, text };
+        self.clients[writer.index()].checks[guarantee as usize].add_violation(|| evidence.clone());
+        let detail = AnomalyDetail::Described { kind, write, evidence: vec![evidence] };
+        self.anomalies.push(AnomalyNote { client: Some(writer), op: None, ..request.note(at, detail) });
+    }
+
+    /// Judges monotonic writes and writes follow reads for the versions that a replica has begun to show. A write breaks each
+    /// guarantee once, at the first replica that shows it too early.
+    #[inline]
+    pub(super) fn judge_order(
+        &mut self,
+        (node, key): (NodeId, KeyId),
+        stored: Option<WriteId>,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        for shown in simulation.held(node, key).versions() {
+            let history = &self.keys[key.index()];
+            let Some(record) = history.record(shown.id).filter(|record| record.unbroken_pasts != [0; 2])
+            else {
+                continue;
+            };
+            // A replica can reflect a write long before it shows it: by a wrong clock, or as a hidden revision.
+            let is_new = stored == Some(shown.id)
+                || record.reflected(node).is_none_or(|since| since == at.at)
+                || history.conflicts.keeps_revisions();
+            if let Some(client) = record.writer().filter(|_| is_new) {
+                self.judge_pasts((client, record.unbroken_pasts), (node, shown), at, simulation);
+            }
+        }
+    }
+
+    fn judge_pasts(
+        &mut self,
+        (client, lengths): (ClientId, [u32; 2]),
+        (node, shown): (NodeId, &Arc<Version>),
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        self.complete_pasts();
+        for kind in PASTS {
+            let Some(lacked) = self.lacked_write(node, (client, kind, lengths), simulation) else { continue };
+            if let Some(record) = self.keys[shown.key.index()].record_mut(shown.id) {
+                record.unbroken_pasts[kind as usize] = 0;
+            }
+            let guarantee = kind.write_guarantee();
+            self.clients[client.index()].checks[guarantee as usize].add_violation(|| {
+                let text = broken_order_text(
+                    guarantee,
+                    (client, node),
+                    [shown, &lacked.version],
+                    &simulation.names(),
+                );
+                Evidence { at, text }
+            });
+            let detail =
+                AnomalyDetail::BrokenOrder { guarantee, shown: shown.without_dependencies(), lacked };
+            self.anomalies.push(AnomalyNote {
+                at,
+                key: shown.key,
+                node,
+                client: Some(client),
+                op: None,
+                detail,
+            });
+        }
+    }
+
+    /// Adds evidence if a read has returned a write from a replica that shows it too early.
+    #[inline]
+    pub(super) fn judge_order_of_read(
+        &mut self,
+        request: &OpenRequest,
+        found: &KeyState,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let node = request.node;
+        for shown in found.versions() {
+            let Some(write) =
+                self.keys[request.key.index()].record(shown.id).and_then(|record| record.request)
+            else {
+                continue;
+            };
+            for kind in PASTS {
+                let guarantee = kind.write_guarantee() as usize;
+                if !self.clients[write.client.index()].checks[guarantee].needs_evidence() {
+                    continue;
+                }
+                self.complete_pasts();
+                let lacked = self.lacked_write(node, (write.client, kind, write.pasts), simulation);
+                let Some(lacked) = lacked.filter(|_| simulation.held(node, request.key).contains(shown))
+                else {
+                    continue;
+                };
+                let names = simulation.names();
+                let (reader, node) = (names.client(request.client), names.node(node));
+                let (shown, lacked) = (names.write(shown), names.write(&lacked.version));
+                let text = format!("{reader} was shown {shown} at {node}, which does not show {lacked}");
+                self.clients[write.client.index()].checks[guarantee].evidence.push(Evidence { at, text });
+            }
+        }
+    }
+
+    /// The newest write in a client's past that a replica should show and does not.
+    fn lacked_write(
+        &self,
+        node: NodeId,
+        (client, kind, lengths): (ClientId, PastKind, [u32; 2]),
+        simulation: &Simulation,
+    ) -> Option<WriteOrigin> {
+        let mut past = self.clients[client.index()].pasts[kind as usize].at_length(lengths[kind as usize]);
+        past.find_map(|entry| self.keys[entry.key.index()].lacked_at(node, entry, simulation))
+    }
+
+    /// After a loss of data, puts the newest known versions back into the pasts that have dropped them.
+    #[inline]
+    fn complete_pasts(&mut self) {
+        if self.pasts_are_incomplete {
+            self.pasts_are_incomplete = false;
+            self.restore_pasts();
+        }
+    }
+
+    #[cold]
+    fn restore_pasts(&mut self) {
+        for (history, KeySession { client, known }) in
+            self.keys.iter().flat_map(|key| key.sessions.iter().map(move |it| (key, it)))
+        {
+            for (past, known) in self.clients[client.index()].pasts.iter_mut().zip(known) {
+                past.entries.extend(
+                    known.iter().filter(|it| !history.is_everywhere(it.version.id)).map(KnownVersion::entry),
+                );
+            }
+        }
+        for past in self.clients.iter_mut().flat_map(|client| &mut client.pasts) {
+            let mut entries = Vec::from(std::mem::take(&mut past.entries));
+            entries.sort_by_key(|entry| entry.number);
+            entries.dedup_by_key(|entry| entry.number);
+            past.entries = entries.split_off(entries.len().saturating_sub(MAX_PAST)).into();
+        }
+    }
+}
+
+impl KeyHistory {
+    /// True if every replica reflects this write. All of them reflected the forgotten ones.
+    fn is_everywhere(&self, write: WriteId) -> bool {
+        match self.record(write) {
+            Some(record) => {
+                let reflects = |node: &NodeId| record.reflected(*node).is_some() || !self.is_owner(*node);
+                record.missing == 0 && self.wiped.iter().all(reflects)
+            }
+            None => self.wiped.is_empty() || self.initial.as_ref().is_none_or(|initial| initial.id != write),
+        }
+    }
+
+    fn lacked_at(&self, node: NodeId, entry: &PastEntry, simulation: &Simulation) -> Option<WriteOrigin> {
+        let held = || Some(simulation.held(node, self.key)).filter(|_| self.is_owner(node));
+        let Some(record) = self.record(entry.write) else {
+            let initial = self
+                .missing_initial(held()?)
+                .filter(|initial| initial.id == entry.write && self.wiped.contains(&node))?;
+            return Some(WriteOrigin { version: Arc::clone(initial), accepted: None });
+        };
+        let version = entry.reading.as_ref().unwrap_or(&record.version);
+        let may_lack = record.reflected(node).is_none() && (record.missing > 0 || self.wiped.contains(&node));
+        (may_lack && !held()?.reflects(version, self.conflicts)).then(|| WriteOrigin {
+            version: version.without_dependencies(),
+            accepted: Some((record.accepted, record.coordinator)),
+        })
+    }
+}
+
+impl OpenRequest {
+    /// An anomaly of this operation.
+    pub(super) fn note(&self, at: RunPosition, detail: AnomalyDetail) -> AnomalyNote {
+        AnomalyNote {
+            at,
+            key: self.key,
+            node: self.node,
+            client: Some(self.client),
+            op: Some(self.op),
+            detail,
+        }
+    }
+}

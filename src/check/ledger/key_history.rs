@@ -1,0 +1,433 @@
+//! The writes of one key: replicas accept them, they spread, they give way to others, and the ledger forgets them.
+
+use std::sync::Arc;
+
+use super::{
+    client_history::KeySession,
+    forgotten::ForgottenWrites,
+    write_record::{LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest},
+};
+use crate::{
+    base::{ClientId, KeyId, NodeId, NodeSet, RunPosition, SimDuration, SimTime, WriteId},
+    check::{LossReason, WriteOutcome, run_history::ChunkedLog},
+    data::{CausalOrder, ConflictResolution, KeyState, Version},
+    sim::Simulation,
+};
+
+#[derive(Debug, Clone)]
+pub(super) struct KeyHistory {
+    pub(super) key: KeyId,
+    pub(super) conflicts: ConflictResolution,
+    pub(super) is_crdt: bool,
+    /// The value at the beginning. It counts as acknowledged before the run began.
+    pub(super) initial: Option<Arc<Version>>,
+    /// In the order of their ids.
+    pub(super) writes: Vec<WriteRecord>,
+    /// Every replica reflects the writes before this index, and no new write can be made on top of them.
+    first_active: usize,
+    /// The number of writes that some replica has yet to reflect.
+    spreading: usize,
+    pub(super) forgotten: ForgottenWrites,
+    /// The number of acknowledged writes, and the time of the last.
+    pub(super) acks: (u64, Option<SimTime>),
+    pub(super) open_reads: usize,
+    pub(super) owners: Arc<[NodeId]>,
+    owner_set: NodeSet,
+    /// By replica: the digest of its state.
+    digests: Vec<u64>,
+    /// One of these digests, and the number of owners with it.
+    common: (u64, usize),
+    /// The newest tombstone that a replica has purged.
+    pub(super) purged_tombstone: Option<Arc<Version>>,
+    /// Replicas that have lost data, and so come to reflect old writes once more.
+    pub(super) wiped: Vec<NodeId>,
+    /// The digest of a state that misses no write. A new write resets it.
+    pub(super) fresh_digest: Option<u64>,
+    pub(super) atomicity: Atomicity,
+    /// In the order of their clients.
+    pub(super) sessions: Vec<KeySession>,
+}
+
+/// What the reads of one key need of k. A history is k-atomic if its writes have an order, true to real time, in
+/// which every read returns one of the last k values (Golab et al. 2011). A read that returns a write after
+/// which n others began and were over before the read began, needs k > n. All reads together may need a larger k.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct Atomicity {
+    pub judged: u64,
+    /// Reads of forgotten writes, of siblings, of counters and sets.
+    pub unjudged: u64,
+    /// The least k that no judged read rules out; 0 if none was judged.
+    pub k: u64,
+    /// Where the first read that needs this k was answered.
+    pub at: RunPosition,
+}
+
+/// The times that recent writes took to reach every replica.
+pub(super) type ConsistencyTimes = ChunkedLog<SimDuration, 256>;
+
+/// The limit for remembered writes that some replica lacks, and for all others.
+const MAX_WRITES: usize = 512;
+/// The limit for writes that may be forgotten; a larger one while a read may still return what they have replaced.
+const MAX_SETTLED: usize = 16;
+const MAX_SETTLED_DURING_READS: usize = 128;
+
+impl KeyHistory {
+    /// A key enters the ledger before its first write, so all its replicas hold the same.
+    pub(super) fn new(key: KeyId, simulation: &Simulation) -> Self {
+        let owners: Arc<[NodeId]> = simulation.owners(key).collect();
+        let held = owners.first().map_or(&KeyState::Empty, |node| simulation.held(*node, key));
+        Self {
+            key,
+            conflicts: simulation.settings().conflict_resolution(key),
+            is_crdt: simulation.settings().is_crdt(key),
+            initial: held.versions().first().cloned(),
+            writes: Vec::new(),
+            first_active: 0,
+            spreading: 0,
+            forgotten: ForgottenWrites::default(),
+            acks: (0, None),
+            open_reads: 0,
+            owner_set: owners.iter().copied().collect(),
+            digests: vec![held.digest(); simulation.scenario().replicas.len()],
+            common: (held.digest(), owners.len()),
+            owners,
+            purged_tombstone: None,
+            wiped: Vec::new(),
+            fresh_digest: None,
+            atomicity: Atomicity::default(),
+            sessions: Vec::new(),
+        }
+    }
+
+    /// The size of a clone, in units of about fifty bytes.
+    pub(super) fn weight(&self) -> usize {
+        8 + self.digests.len() / 6 + 6 * self.writes.len() + self.sessions.len()
+    }
+
+    pub(super) fn replicas_differ(&self) -> bool {
+        self.common.1 < self.owners.len()
+    }
+
+    pub(super) fn is_owner(&self, node: NodeId) -> bool {
+        self.owner_set.contains(node)
+    }
+
+    #[inline]
+    pub(super) fn index_of(&self, write: WriteId) -> Option<usize> {
+        match &self.writes[..] {
+            [.., last] if last.id == write => Some(self.writes.len() - 1),
+            [.., before, _] if before.id == write => Some(self.writes.len() - 2),
+            writes => writes.binary_search_by_key(&write, |record| record.id).ok(),
+        }
+    }
+
+    #[inline]
+    pub(super) fn record(&self, write: WriteId) -> Option<&WriteRecord> {
+        self.index_of(write).map(|index| &self.writes[index])
+    }
+
+    #[inline]
+    pub(super) fn record_mut(&mut self, write: WriteId) -> Option<&mut WriteRecord> {
+        self.index_of(write).map(|index| &mut self.writes[index])
+    }
+
+    pub(super) fn session_index(&self, client: ClientId) -> Result<usize, usize> {
+        self.sessions.binary_search_by_key(&client, |session| session.client)
+    }
+
+    /// Adds a write. Returns true if every replica already holds a version that beats it.
+    pub(super) fn accept(
+        &mut self,
+        version: &Arc<Version>,
+        (coordinator, at): (NodeId, RunPosition),
+        request: Option<WriteRequest>,
+        simulation: &Simulation,
+    ) -> bool {
+        debug_assert!(self.writes.last().is_none_or(|last| last.id < version.id), "writes come in order");
+        self.supersede(version, request.as_ref());
+        let mut reflected = ReflectionTimes::never(self.digests.len());
+        let (mut missing, mut last) = (0, (0, false));
+        for node in self.owners.iter() {
+            let held = simulation.held(*node, self.key);
+            // Most hold the same as the one before.
+            if held.digest() != last.0 {
+                last = (held.digest(), held.reflects(version, self.conflicts));
+            }
+            if last.1 { reflected.set(*node, Some(at.at)) } else { missing += 1 }
+        }
+        // Another replica may have made the same revision before, and edited it again.
+        let superseded = self.conflicts.keeps_revisions()
+            && self.writes.iter().any(|earlier| earlier.version.descends_from(version));
+        self.writes.push(WriteRecord {
+            id: version.id,
+            version: Arc::clone(version),
+            coordinator,
+            accepted: at,
+            request,
+            reply: if request.is_some() { WriteReply::Awaited } else { WriteReply::Failed },
+            acked: None,
+            reflected,
+            missing,
+            consistent: (missing == 0).then_some(at.at),
+            superseded,
+            dropped_for: None,
+            overwrite_reason: None,
+            removal: None,
+            loss: LossStatus::Unsuspected,
+            unbroken_pasts: request.map_or([0; 2], |request| request.pasts),
+            dropped_copies: Vec::new(),
+        });
+        self.spreading += usize::from(missing > 0);
+        self.fresh_digest = None;
+        self.forget_old_writes(simulation);
+        missing == 0
+    }
+
+    /// Marks the earlier writes that a new one was made on top of.
+    fn supersede(&mut self, version: &Version, request: Option<&WriteRequest>) {
+        // A client that writes again means the later write, even if the replicas did not see the earlier. But merged
+        // updates add up, and a write that a primary gives up is undone for every client.
+        let request = request.filter(|_| !self.conflicts.uses_log_order() && !self.is_crdt);
+        let may_come_back = !self.wiped.is_empty() || self.purged_tombstone.is_some();
+        for index in self.first_active..self.writes.len() {
+            let old = &mut self.writes[index];
+            // A coordinator's vector also claims the earlier writes that it has lost to others. A lost write stays lost.
+            let has_vanished = !old.superseded
+                && self.conflicts.uses_timestamps()
+                && old.missing == 0
+                && !self.digests.contains(&KeyState::digest_of_write(old.id));
+            old.superseded = old.superseded
+                || !has_vanished
+                    && (version.covers(&old.version) || request.is_some_and(|it| it.follows_own(old)));
+            let is_final = old.missing == 0 && (old.superseded || has_vanished && !may_come_back);
+            self.first_active += usize::from(is_final && index == self.first_active);
+        }
+    }
+
+    pub(super) fn acknowledge(&mut self, write: WriteId, at: SimTime) {
+        let place = self.acks.0 + 1;
+        self.acks.1 = Some(at);
+        if let Some(record) = self.record_mut(write).filter(|record| record.acked.is_none()) {
+            (record.acked, record.reply) = (Some((place, at)), WriteReply::Acknowledged);
+            self.acks.0 = place;
+        }
+    }
+
+    /// A replica or a hint has dropped `loser` for `winner`, which has this relation to it. Only the first time tells why.
+    /// Returns true if that may be a loss.
+    #[inline]
+    pub(super) fn drop_for(
+        &mut self,
+        loser: WriteId,
+        (winner, relation): (WriteId, CausalOrder),
+        at: RunPosition,
+    ) -> bool {
+        let Some(index) = self.index_of(loser) else { return false };
+        let record = &self.writes[index];
+        if record.dropped_for.is_none() {
+            let reason = || Some(self.record(winner)?.reason_for_beating(record));
+            let reason = match relation {
+                CausalOrder::After | CausalOrder::Same => None,
+                CausalOrder::Before => reason().or(Some(LossReason::ClockSkew)),
+                CausalOrder::Concurrent => reason().or(Some(LossReason::Concurrent)),
+            };
+            let record = &mut self.writes[index];
+            (record.dropped_for, record.overwrite_reason) = (Some((winner, relation, at)), reason);
+            // It seemed to have vanished when the winner was made, but a hint or a message still had it.
+            record.superseded |=
+                reason.is_none() && self.conflicts.uses_timestamps() && record.loss != LossStatus::Reported;
+        }
+        !self.writes[index].superseded
+    }
+
+    /// The state of a replica has changed to `held`, or has withstood a write.
+    #[inline]
+    pub(super) fn store(
+        &mut self,
+        (node, held, digest): (NodeId, &KeyState, u64),
+        at: SimTime,
+        times: &mut ConsistencyTimes,
+    ) {
+        let is_owner = self.is_owner(node);
+        if is_owner {
+            self.count_digest(node, digest);
+        }
+        let is_wiped = !self.wiped.is_empty() && self.wiped.contains(&node);
+        let first = if is_wiped { 0 } else { self.first_active };
+        for record in &mut self.writes[first..] {
+            let is_awaited = (record.missing > 0 || is_wiped) && record.reflected(node).is_none();
+            let is_same = digest == KeyState::digest_of_write(record.id);
+            if !is_awaited || !is_same && !held.reflects(&record.version, self.conflicts) {
+                continue;
+            }
+            record.reflected.set(node, Some(at));
+            if is_owner && record.missing > 0 {
+                record.missing -= 1;
+                if record.missing == 0 {
+                    self.spreading -= 1;
+                    record.finish_spreading(at, times);
+                }
+            }
+        }
+    }
+
+    /// A member of a replica set has given up the writes that `held` does not reflect.
+    pub(super) fn roll_back(&mut self, node: NodeId, held: &KeyState) {
+        for record in &mut self.writes {
+            if record.reflected(node).is_some()
+                && !held.reflects(&record.version, ConflictResolution::LogOrder)
+            {
+                record.reflected.set(node, None);
+                self.spreading += usize::from(record.missing == 0);
+                record.missing += 1;
+            }
+        }
+        self.first_active = 0;
+    }
+
+    /// A replica has lost its data: it reflects no write until [`Self::store`] says so.
+    pub(super) fn wipe(&mut self, node: NodeId) {
+        if !self.wiped.contains(&node) {
+            self.wiped.push(node);
+        }
+        let is_owner = self.is_owner(node);
+        for record in &mut self.writes {
+            record.missing += usize::from(is_owner && record.missing > 0 && record.reflected(node).is_some());
+            record.reflected.set(node, None);
+        }
+        self.first_active = 0;
+    }
+
+    /// A replica has purged this tombstone.
+    pub(super) fn purge(&mut self, write: WriteId) {
+        self.first_active = 0;
+        let Some(record) = self.record_mut(write) else { return };
+        record.removal = Some(LossReason::TombstonePurged);
+        let version = Arc::clone(&record.version);
+        if self.purged_tombstone.as_ref().is_none_or(|last| version.last_write_order(last).is_gt()) {
+            self.purged_tombstone = Some(version);
+        }
+    }
+
+    /// N has changed, so other replicas may hold the key now.
+    pub(super) fn change_owners(
+        &mut self,
+        at: SimTime,
+        simulation: &Simulation,
+        times: &mut ConsistencyTimes,
+    ) {
+        let owners: Arc<[NodeId]> = simulation.owners(self.key).collect();
+        if owners == self.owners {
+            return;
+        }
+        (self.owner_set, self.owners, self.first_active) = (owners.iter().copied().collect(), owners, 0);
+        let held = |node: &NodeId| simulation.held(*node, self.key);
+        self.owners.iter().for_each(|node| self.digests[node.index()] = held(node).digest());
+        for record in self.writes.iter_mut().filter(|record| record.missing > 0) {
+            for node in self.owners.iter() {
+                if record.reflected(*node).is_none() && held(node).reflects(&record.version, self.conflicts) {
+                    record.reflected.set(*node, Some(at));
+                }
+            }
+            record.missing = self.owners.iter().filter(|node| record.reflected(**node).is_none()).count();
+            if record.missing == 0 {
+                self.spreading -= 1;
+                record.finish_spreading(at, times);
+            }
+        }
+        self.recount(self.owners.first().map_or(0, |node| self.digests[node.index()]));
+    }
+
+    #[inline]
+    fn count_digest(&mut self, node: NodeId, digest: u64) {
+        let before = std::mem::replace(&mut self.digests[node.index()], digest);
+        let (common, holders) = &mut self.common;
+        *holders = *holders + usize::from(digest == *common) - usize::from(before == *common);
+        if *holders == 0 {
+            self.recount(digest);
+        }
+    }
+
+    fn recount(&mut self, digest: u64) {
+        self.common =
+            (digest, self.owners.iter().filter(|node| self.digests[node.index()] == digest).count());
+    }
+
+    /// Several at a time, because each time looks at every record.
+    #[inline]
+    fn forget_old_writes(&mut self, simulation: &Simulation) {
+        let limit = if self.open_reads > 0 { MAX_SETTLED_DURING_READS } else { MAX_SETTLED };
+        let settled = self.writes.len() - self.spreading;
+        if settled > limit + limit / 2 || self.spreading > MAX_WRITES + MAX_SETTLED {
+            self.forget_beyond(limit, simulation);
+        }
+    }
+
+    /// See [`ForgottenWrites`]. A write without an acknowledgement makes no read stale, so those go first.
+    fn forget_beyond(&mut self, limit: usize, simulation: &Simulation) {
+        // What all replicas have merged into a counter or a set is held for good.
+        let nodes = simulation.node_ids().filter(|_| !self.is_crdt);
+        let mut states: Vec<&KeyState> = nodes.map(|node| simulation.held(node, self.key)).collect();
+        states.dedup_by_key(|state| state.digest());
+        let may_go = |record: &WriteRecord| {
+            record.missing == 0
+                && record.reply != WriteReply::Awaited
+                && record.loss != LossStatus::Suspected
+                && !states.iter().any(|state| state.contains(&record.version))
+        };
+        let mut candidates: Vec<usize> =
+            (0..self.writes.len()).filter(|index| may_go(&self.writes[*index])).collect();
+        candidates.sort_by_key(|index| self.writes[*index].reply == WriteReply::Acknowledged);
+        candidates.truncate(candidates.len().saturating_sub(limit));
+        candidates.sort_unstable();
+        let mut too_many_spreading = self.spreading.saturating_sub(MAX_WRITES);
+        let mut too_many_settled =
+            (self.writes.len() - self.spreading - candidates.len()).saturating_sub(MAX_WRITES);
+        let (mut writes, mut candidates, mut index) =
+            (std::mem::take(&mut self.writes), candidates.iter().peekable(), 0);
+        writes.retain(|record| {
+            let excess = if record.missing > 0 { &mut too_many_spreading } else { &mut too_many_settled };
+            let is_candidate = candidates.next_if_eq(&&index).is_some();
+            let goes = is_candidate || *excess > 0;
+            index += 1;
+            if goes {
+                *excess -= usize::from(!is_candidate);
+                self.spreading -= usize::from(record.missing > 0);
+                self.forgotten.count += 1;
+                if is_candidate || record.loss == LossStatus::Reported {
+                    self.summarize(record);
+                }
+            }
+            !goes
+        });
+        (self.writes, self.first_active) = (writes, 0);
+    }
+
+    /// Keeps the outcome of a write whose record goes.
+    fn summarize(&mut self, record: &WriteRecord) {
+        let Some((_, acked)) = record.acked else { return };
+        let is_replaced = record.superseded || self.is_crdt || record.is_purged();
+        if !is_replaced || record.loss == LossStatus::Reported && record.missing > 0 {
+            return self.forgotten.outcomes.count(record.loss_outcome());
+        }
+        self.forgotten.outcomes.count(self.surviving_outcome());
+        self.forgotten.add_survivor(record, acked);
+        if self.is_crdt || self.conflicts.uses_log_order() {
+            self.forgotten.add_dot(&record.version);
+        }
+    }
+
+    /// The outcome of a forgotten write that is not lost.
+    pub(super) fn surviving_outcome(&self) -> WriteOutcome {
+        if self.is_crdt { WriteOutcome::Visible } else { WriteOutcome::Superseded }
+    }
+}
+
+impl WriteRecord {
+    fn finish_spreading(&mut self, at: SimTime, times: &mut ConsistencyTimes) {
+        if self.consistent.is_none() {
+            self.consistent = Some(at);
+            times.push(at.since(self.accepted.at));
+        }
+    }
+}

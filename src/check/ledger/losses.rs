@@ -1,0 +1,133 @@
+//! Which acknowledged writes of a key are lost, and the outcome of each: see [`WriteOutcome`].
+
+use std::borrow::Cow;
+
+use super::{key_history::KeyHistory, write_record::WriteRecord};
+use crate::{
+    base::{KeyId, NodeId, RunPosition, WriteId, describe_skew},
+    check::{LossReason, WriteOutcome},
+    data::{CausalOrder, ConflictResolution, Version, VersionVector},
+    sim::Simulation,
+};
+
+/// An acknowledged write that no replica holds any more, though no write was made on top of it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Loss {
+    pub key: KeyId,
+    pub write: WriteId,
+    pub value: String,
+    pub coordinator: NodeId,
+    /// See [`WriteRecord::dropped_for`].
+    pub dropped_for: Option<(WriteId, CausalOrder, RunPosition)>,
+    pub reason: LossReason,
+    /// The same in a few words, with the name of a wrong clock.
+    pub why: Cow<'static, str>,
+}
+
+/// True if a message or a hint can still bring this write to a replica.
+pub(super) fn is_on_its_way(version: &Version, simulation: &Simulation) -> bool {
+    simulation.may_still_spread(version) || simulation.is_hinted(version)
+}
+
+impl KeyHistory {
+    /// True if a replica, a message or a hint keeps this write.
+    pub(super) fn is_kept(&self, version: &Version, simulation: &Simulation) -> bool {
+        self.is_held(version, simulation) || is_on_its_way(version, simulation)
+    }
+
+    /// True if a replica holds this write. A log also holds every write that its last one was made on top of.
+    pub(super) fn is_held(&self, version: &Version, simulation: &Simulation) -> bool {
+        let mut states = simulation.node_ids().map(|node| simulation.held(node, self.key));
+        if self.conflicts.uses_log_order() {
+            states.any(|held| held.reflects(version, ConflictResolution::LogOrder))
+        } else {
+            states.any(|held| held.contains(version))
+        }
+    }
+
+    /// False if the write's last copy may go without a loss: a later write has replaced it, or it is a delete that is done.
+    pub(super) fn must_be_kept(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
+        (!record.superseded || self.conflicts.uses_log_order())
+            && !self.is_finished_delete(record, simulation)
+    }
+
+    /// True for a purged tombstone, unless a replica that knew it holds a deleted value again.
+    fn is_finished_delete(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
+        let delete = &record.version;
+        let is_deleted =
+            |old: &Version| delete.context.covers(old.dot) || self.conflicts.prefers(delete, old);
+        let has_resurrected = |node: &NodeId| {
+            record.reflected(*node).is_some()
+                && simulation.held(*node, self.key).versions().iter().any(|old| is_deleted(old))
+        };
+        record.is_purged() && !self.owners.iter().any(has_resurrected)
+    }
+
+    /// The remembered writes that are lost.
+    pub(super) fn lost_records(&self, simulation: &Simulation) -> impl Iterator<Item = &WriteRecord> {
+        self.writes.iter().filter(|record| {
+            record.acked.is_some()
+                && self.must_be_kept(record, simulation)
+                && !self.is_kept(&record.version, simulation)
+        })
+    }
+
+    pub(super) fn describe_loss(&self, record: &WriteRecord, simulation: &Simulation) -> Loss {
+        let WriteRecord { id: write, coordinator, dropped_for, .. } = *record;
+        let (value, why) = (record.version.value.to_string(), self.loss_text(record, simulation));
+        Loss { key: self.key, write, value, coordinator, dropped_for, reason: record.loss_reason(), why }
+    }
+
+    /// Why a write is lost, in a few words; names a replica with a wrong clock.
+    pub(super) fn loss_text(&self, record: &WriteRecord, simulation: &Simulation) -> Cow<'static, str> {
+        let reason = record.loss_reason();
+        let winner = record.dropped_for.and_then(|(winner, ..)| self.record(winner));
+        let error = |record: &WriteRecord| (record.coordinator, simulation.skew(record.coordinator));
+        let errors = winner.filter(|_| reason == LossReason::ClockSkew).map(|it| [error(it), error(record)]);
+        match errors.into_iter().flatten().max_by_key(|(_, error)| error.unsigned_abs()) {
+            Some((node, error)) if error != 0 => {
+                format!("later, but {}'s clock is {}", simulation.names().node(node), describe_skew(error))
+                    .into()
+            }
+            Some(_) | None => reason.description().into(),
+        }
+    }
+
+    /// Counts the forgotten writes that no replica has any more as lost. Returns true if a message may still bring them.
+    pub(super) fn check_forgotten(&mut self, simulation: &Simulation) -> bool {
+        let mut kept = VersionVector::EMPTY;
+        simulation.node_ids().for_each(|node| kept.join(&simulation.held(node, self.key).history()));
+        if !self.forgotten.exceeds(&kept) {
+            return false;
+        }
+        let last = self.forgotten.survivors.as_ref();
+        if last.is_some_and(|(.., version)| is_on_its_way(version, simulation)) {
+            return true;
+        }
+        let is_rollback = self.writes.iter().any(|record| record.removal == Some(LossReason::RolledBack));
+        let outcome = if is_rollback { WriteOutcome::RolledBack } else { WriteOutcome::Lost };
+        self.forgotten.lose_beyond(&kept, (self.surviving_outcome(), outcome));
+        false
+    }
+
+    pub(super) fn outcome_of(&self, record: &WriteRecord, simulation: &Simulation) -> WriteOutcome {
+        let version = &record.version;
+        let showing =
+            self.owners.iter().filter(|node| simulation.held(**node, self.key).shows(version)).count();
+        // Stand-ins and replicas that have left the key count, too: their copies still exist.
+        let is_held = || self.is_held(version, simulation);
+        if 2 * showing > self.owners.len() {
+            WriteOutcome::Visible
+        } else if record.superseded && !self.is_crdt && (!self.conflicts.uses_log_order() || is_held()) {
+            WriteOutcome::Superseded
+        } else if showing > 0 && simulation.is_spreading(version) {
+            WriteOutcome::Visible
+        } else if is_held() || is_on_its_way(version, simulation) {
+            WriteOutcome::Stranded
+        } else if self.is_finished_delete(record, simulation) {
+            WriteOutcome::Superseded
+        } else {
+            record.loss_outcome()
+        }
+    }
+}

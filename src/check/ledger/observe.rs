@@ -1,0 +1,434 @@
+//! How each kind of fact changes the ledger. The simulation stands right after the step of the fact.
+
+use std::sync::Arc;
+
+use super::{
+    client_history::{PASTS, PastKind, RecentOperation},
+    state::{FinishedOperation, Ledger, OpenRequest, ReadRecord},
+    write_record::{WriteRecord, WriteReply, WriteRequest},
+};
+use crate::{
+    action::{Command, KeyOperation, NodeFault, NodeStatus, SettingChange},
+    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimDuration, SimTime, WriteId},
+    check::{
+        AnomalyKind, LossReason, Staleness,
+        anomaly_note::{
+            AnomalyDetail, AnomalyNote, WriteOrigin, split_brain_evidence, unavailability_evidence,
+            unavailability_reason,
+        },
+        sides::side_index,
+    },
+    data::{CausalOrder, KeyState, Version},
+    protocol::primary::DiscardReason,
+    sim::{DropReason, EventKind, Fact, OperationOutcome, Simulation},
+};
+
+/// The limit for remembered dropped copies of one write.
+const MAX_DROPPED_COPIES: usize = 64;
+
+impl Ledger {
+    /// Follows the facts of one step.
+    pub fn observe_all(&mut self, facts: &[Fact], simulation: &Simulation) {
+        for fact in facts {
+            self.observe(fact, simulation);
+        }
+        self.end_step(facts, simulation);
+    }
+
+    /// Looks for the writes that this step has lost.
+    #[inline]
+    pub fn end_step(&mut self, facts: &[Fact], simulation: &Simulation) {
+        if !self.suspects.all.is_empty() {
+            self.check_suspects(facts.len(), simulation);
+        }
+    }
+
+    #[inline]
+    pub fn observe(&mut self, fact: &Fact, simulation: &Simulation) {
+        if !self.suspects.all.is_empty() {
+            self.wake_suspects(&fact.kind, simulation);
+        }
+        let at = fact.at;
+        match &fact.kind {
+            EventKind::Sent { .. } => self.tally.sent += 1,
+            EventKind::Delivered { .. } => self.tally.delivered += 1,
+            EventKind::Stored { node, key, write, content, over } => {
+                if let Some((loser, relation)) = over {
+                    self.on_drop(*key, *loser, (*write, *relation), at);
+                    let history = &mut self.keys[key.index()];
+                    if *relation != CausalOrder::After && history.conflicts.uses_log_order() {
+                        history.roll_back(*node, simulation.held(*node, *key));
+                    }
+                }
+                self.on_state((*node, *key, *content), at, simulation);
+                self.judge_order((*node, *key), Some(*write), at, simulation);
+            }
+            EventKind::Asked { op, client, node, key, action, .. } => {
+                self.on_request((*op, *client), (*node, *key), action, at, simulation);
+            }
+            EventKind::Accepted { op, node, version } => {
+                self.on_accepted(*op, (*node, at), version, simulation);
+            }
+            EventKind::Answered { op, outcome } => self.on_answer(*op, outcome, at, simulation),
+            kind => self.observe_rare(kind, at, simulation),
+        }
+    }
+
+    #[inline(never)]
+    fn observe_rare(&mut self, kind: &EventKind, at: RunPosition, simulation: &Simulation) {
+        match *kind {
+            EventKind::Dropped { to, carries, reason, .. } => {
+                self.on_message_drop((to, reason, at.at), carries);
+            }
+            EventKind::Rejected { node, key, write, winner, relation } => {
+                self.on_drop(key, write, (winner, relation.reversed()), at);
+                // The replica reflects a version that has lost there.
+                self.on_state((node, key, simulation.held(node, key).digest()), at, simulation);
+            }
+            EventKind::HintStored { key, write, over: Some((loser, relation)), .. } => {
+                self.on_drop(key, loser, (write, relation), at);
+            }
+            EventKind::HintExpired { key, .. } => self.suspect_key(key),
+            EventKind::Redirected { op, to, .. } => {
+                self.open.get_mut(op).into_iter().for_each(|it| it.node = to);
+            }
+            EventKind::Discarded { node, key, write, why, content, .. } => {
+                let history = &mut self.keys[key.index()];
+                if let Some(record) = history.record_mut(write).filter(|_| why != DiscardReason::Crashed) {
+                    record.removal = Some(LossReason::RolledBack);
+                }
+                if simulation.settings().protocol.has_no_leader() {
+                    // It has fallen back to the content of its disk, and reflects the same writes as that.
+                    history.wipe(node);
+                }
+                self.disturbed = at.at;
+                self.on_data_loss((node, key, content), at, simulation);
+            }
+            EventKind::Purged { node, key, write } => {
+                self.keys[key.index()].purge(write);
+                if simulation.is_owner(node, key) {
+                    self.on_state((node, key, 0), at, simulation);
+                }
+            }
+            EventKind::PartitionHealed { .. } => self.disturbed = at.at,
+            EventKind::NodeFault { node, fault, count } => {
+                self.on_fault((node, fault, count), at, simulation);
+            }
+            EventKind::ConfigChanged(ref command) => {
+                self.add_keys_and_clients(simulation);
+                self.anomalies.set_names(simulation.names());
+                if let Command::Set(SettingChange::Copies(_)) = **command {
+                    self.disturbed = at.at;
+                    self.keys
+                        .iter_mut()
+                        .for_each(|key| key.change_owners(at.at, simulation, &mut self.times_to_consistency));
+                    self.set_diverged(self.keys.iter().filter(|key| key.replicas_differ()).count(), at.at);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn on_fault(
+        &mut self,
+        (node, fault, count): (NodeId, NodeFault, u32),
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        if fault.info().status_after == NodeStatus::Up {
+            self.disturbed = at.at;
+        }
+        if fault.destroys_disk() {
+            self.disks_lost.insert(node);
+            for key in simulation.key_ids() {
+                self.keys[key.index()].wipe(node);
+                if simulation.is_owner(node, key) {
+                    self.on_data_loss((node, key, 0), at, simulation);
+                }
+            }
+        }
+        if fault.destroys_disk() || fault == NodeFault::Crash && count > 0 {
+            self.suspect_all();
+        }
+    }
+
+    fn on_data_loss(
+        &mut self,
+        (node, key, digest): (NodeId, KeyId, u64),
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let history = &mut self.keys[key.index()];
+        if history.conflicts.uses_log_order() {
+            history.roll_back(node, simulation.held(node, key));
+        }
+        self.pasts_are_incomplete = true;
+        self.suspect_key(key);
+        self.on_state((node, key, digest), at, simulation);
+        self.judge_order((node, key), None, at, simulation);
+    }
+
+    fn on_message_drop(&mut self, copy: (NodeId, DropReason, SimTime), write: Option<WriteId>) {
+        match copy.1 {
+            DropReason::Lost => self.tally.lost += 1,
+            DropReason::Partition(_) => self.tally.partition += 1,
+            DropReason::Down | DropReason::InboxFull | DropReason::Expired => self.tally.down += 1,
+        }
+        let Some((write, key)) = write.and_then(|write| Some((write, self.key_of(write)?))) else { return };
+        let record = self.keys[key.index()].record_mut(write);
+        if let Some(record) = record.filter(|record| record.dropped_copies.len() < MAX_DROPPED_COPIES) {
+            record.dropped_copies.push(copy);
+        }
+    }
+
+    #[inline]
+    fn on_drop(&mut self, key: KeyId, loser: WriteId, winner: (WriteId, CausalOrder), at: RunPosition) {
+        if self.keys[key.index()].drop_for(loser, winner, at) {
+            self.suspect(key, loser);
+        }
+    }
+
+    /// A replica's state of a key has this digest now.
+    fn on_state(
+        &mut self,
+        (node, key, digest): (NodeId, KeyId, u64),
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let (history, held) = (&mut self.keys[key.index()], simulation.held(node, key));
+        let was_diverged = history.replicas_differ();
+        history.store((node, held, digest), at.at, &mut self.times_to_consistency);
+        let (is_diverged, may_resurrect) = (history.replicas_differ(), history.purged_tombstone.is_some());
+        if is_diverged != was_diverged {
+            self.set_diverged(
+                self.diverged_keys + usize::from(is_diverged) - usize::from(was_diverged),
+                at.at,
+            );
+        }
+        if may_resurrect {
+            self.suspect_where(key, WriteRecord::is_purged);
+        }
+    }
+
+    fn set_diverged(&mut self, keys: usize, at: SimTime) {
+        self.diverged_keys = keys;
+        self.converged_since = self.converged_since.or(Some(at)).filter(|_| keys == 0);
+    }
+
+    fn on_request(
+        &mut self,
+        (op, client): (OperationId, ClientId),
+        (node, key): (NodeId, KeyId),
+        action: &Arc<KeyOperation>,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let acks = self.keys[key.index()].acks;
+        if matches!(**action, KeyOperation::Read) {
+            self.copy_known_versions();
+            self.newest_read = Some(op);
+            self.keys[key.index()].open_reads += 1;
+        }
+        let pasts = self.clients[client.index()].pasts.each_ref().map(|past| past.length);
+        let (side, action) = (side_index(node, &mut self.sides, simulation), Arc::clone(action));
+        self.open.insert(
+            op,
+            OpenRequest { op, client, node, key, action, at, side, acks, pasts, known: None, version: None },
+        );
+    }
+
+    fn on_accepted(
+        &mut self,
+        op: OperationId,
+        (node, at): (NodeId, RunPosition),
+        version: &Arc<Version>,
+        simulation: &Simulation,
+    ) {
+        self.disturbed = at.at;
+        self.suspects.has_seen_dependencies |= version.dependencies.is_some();
+        self.written_keys.0.push(version.key);
+        self.written_keys.1 = version.id;
+        let request = self.open.get_mut(op).map(|open| {
+            open.version = Some(Arc::clone(version));
+            let OpenRequest { client, at, acks: (acks, _), pasts, .. } = *open;
+            for kind in PASTS.into_iter().filter(|kind| pasts[*kind as usize] > 0) {
+                self.clients[client.index()].checks[kind.write_guarantee() as usize].count += 1;
+            }
+            WriteRequest {
+                client,
+                only_at: simulation.is_keyboard(client).then_some(open.node),
+                at: at.at,
+                acks,
+                pasts,
+            }
+        });
+        if self.keys[version.key.index()].accept(version, (node, at), request, simulation) {
+            self.times_to_consistency.push(SimDuration::ZERO);
+            self.suspect(version.key, version.id);
+        }
+        if let Some(group) = simulation.settings().protocol.group_of(node) {
+            self.judge_split_brain((op, &group.members), (node, version, at), simulation);
+        }
+    }
+
+    /// Logs it once if two members of one set take writes as primaries.
+    fn judge_split_brain(
+        &mut self,
+        (op, members): (OperationId, &[NodeId]),
+        (node, version, at): (NodeId, &Arc<Version>, RunPosition),
+        simulation: &Simulation,
+    ) {
+        let is_primary = |member: &NodeId| simulation.primaries().any(|primary| primary == *member);
+        if !is_primary(&node) || !members.iter().any(|member| *member != node && is_primary(member)) {
+            return self.rival_writes.retain(|(rival, ..)| !members.contains(rival));
+        }
+        let rivals: Vec<_> = self.rival_writes.iter().filter(|(rival, ..)| members.contains(rival)).collect();
+        if let [first] = rivals[..]
+            && first.0 != node
+            && is_primary(&first.0)
+        {
+            let evidence = split_brain_evidence(first, (node, version, at), &simulation.names());
+            let detail =
+                AnomalyDetail::Described { kind: AnomalyKind::SplitBrain, write: Some(version.id), evidence };
+            let client = self.open.get(op).map(|request| request.client);
+            self.anomalies.push(AnomalyNote { at, key: version.key, node, client, op: Some(op), detail });
+        }
+        if self.rival_writes.iter().all(|(rival, ..)| *rival != node) {
+            self.rival_writes.push((node, version.without_dependencies(), at));
+        }
+    }
+
+    fn on_answer(
+        &mut self,
+        op: OperationId,
+        outcome: &OperationOutcome,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        if self.newest_read.take_if(|newest| *newest == op).is_none() {
+            self.copy_known_versions();
+        }
+        let Some(request) = self.open.remove(op) else { return };
+        let history = &mut self.keys[request.key.index()];
+        history.open_reads -= usize::from(matches!(*request.action, KeyOperation::Read));
+        if let Some(side) = request.side.and_then(|side| self.sides.get_mut(side)) {
+            side.total += 1;
+            side.answered += u64::from(outcome.is_ok());
+        }
+        let mut staleness = None;
+        match outcome {
+            OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } => {
+                self.tally.writes += 1;
+                history.acknowledge(*write, at.at);
+                self.on_success(&request, PastKind::Written, request.version.as_ref().map(|_| *write), at);
+                self.remember(&request, PastKind::Written, request.version.as_slice(), at);
+            }
+            OperationOutcome::Found(found) => staleness = self.on_read(&request, found, at, simulation),
+            _ => self.on_failure(&request, outcome, at, simulation),
+        }
+        let OpenRequest { client, node, key, action: act, at: asked, .. } = request;
+        self.finished.push(FinishedOperation {
+            op,
+            client,
+            node,
+            key,
+            act,
+            at: asked.at,
+            answered: at.at,
+            staleness,
+        });
+    }
+
+    #[inline]
+    fn on_success(
+        &mut self,
+        request: &OpenRequest,
+        kind: PastKind,
+        write: Option<WriteId>,
+        answered: RunPosition,
+    ) {
+        let client = &mut self.clients[request.client.index()];
+        client.is_unserved = false;
+        if let Some(write) = write {
+            client.add_recent(RecentOperation {
+                key: request.key,
+                write,
+                kind,
+                asked_step: request.at.step,
+                answered,
+            });
+        }
+    }
+
+    /// Logs the first failure of a client since its last success.
+    #[cold]
+    fn on_failure(
+        &mut self,
+        request: &OpenRequest,
+        outcome: &OperationOutcome,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        use OperationOutcome::{CoordinatorCrashed, Disconnected, TimedOut};
+        self.tally.refused += u64::from(outcome.is_refusal());
+        self.tally.timed_out +=
+            u64::from(matches!(outcome, TimedOut { .. } | CoordinatorCrashed | Disconnected));
+        let history = &mut self.keys[request.key.index()];
+        if let Some(record) = request.version.as_ref().and_then(|version| history.record_mut(version.id)) {
+            record.reply = WriteReply::Failed;
+        }
+        let is_unserved = &mut self.clients[request.client.index()].is_unserved;
+        let Some(why) = (!*is_unserved).then(|| unavailability_reason(outcome)).flatten() else { return };
+        *is_unserved = true;
+        let (names, parties) = (simulation.names(), (request.client, request.node, request.key));
+        let evidence =
+            unavailability_evidence(parties, (&request.action, outcome, &why), [request.at, at], &names);
+        let detail = AnomalyDetail::Described { kind: AnomalyKind::Unavailable, write: None, evidence };
+        self.anomalies.push(request.note(at, detail));
+    }
+
+    fn on_read(
+        &mut self,
+        request: &OpenRequest,
+        found: &KeyState,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) -> Option<Arc<Staleness>> {
+        let OpenRequest { op, client, node, key, acks: (acks, last_ack), at: asked, .. } = *request;
+        let history = &mut self.keys[key.index()];
+        let staleness = history.staleness_of_read(found, acks, simulation).map(Arc::new);
+        history.judge_atomicity(found, (acks, asked.at), at);
+        self.tally.reads += 1;
+        if let Some(staleness) = &staleness {
+            self.tally.stale_reads += 1;
+            let (versions, time) = self.worst_staleness;
+            self.worst_staleness =
+                (versions.max(staleness.versions), time.max(asked.at.since(staleness.since)));
+            let initial = || history.initial.clone().map(|version| WriteOrigin { version, accepted: None });
+            let missed = staleness.missing.first().and_then(|write| history.record(*write));
+            let missed = missed.map(|record| (record.origin(), record.acked.map(|(_, at)| at)));
+            let missed = missed.or_else(|| Some((initial()?, None)));
+            let (found, staleness) = (found.clone(), Arc::clone(staleness));
+            self.anomalies.push(
+                request.note(at, AnomalyDetail::StaleRead { asked: asked.at, found, staleness, missed }),
+            );
+        }
+        self.judge_read(request, found, at, simulation);
+        let write = if let KeyState::One(version) = found { Some(version.id) } else { None };
+        self.on_success(request, PastKind::Read, write, at);
+        self.remember(request, PastKind::Read, found.versions(), at);
+        self.judge_order_of_read(request, found, at, simulation);
+        let age = last_ack.map(|acked| asked.at.since(acked));
+        self.last_read = Some(ReadRecord {
+            op,
+            client,
+            node,
+            key,
+            found: found.clone(),
+            staleness: staleness.clone(),
+            at,
+            age,
+        });
+        staleness
+    }
+}

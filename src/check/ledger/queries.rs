@@ -1,0 +1,184 @@
+//! The answers of the ledger.
+
+use super::{
+    key_history::{Atomicity, KeyHistory},
+    losses::{Loss, is_on_its_way},
+    state::{FinishedOperation, Ledger, MAX_FINISHED, MAX_TIMES},
+    write_record::WriteRecord,
+};
+use crate::{
+    action::SessionGuarantee,
+    base::{ClientId, KeyId, NodeId, OperationId, SimDuration, WriteId},
+    check::{
+        Anomalies, Evidence, LossReason, SideAvailability, Staleness, Verdict, WriteOutcome,
+        WriteOutcomeCounts,
+    },
+    data::{KeyState, Version},
+    sim::Simulation,
+};
+
+impl Ledger {
+    /// The client of an operation that is under way or ended recently.
+    pub fn client_of(&self, op: OperationId) -> Option<ClientId> {
+        self.open.get(op).map(|request| request.client).or_else(|| Some(self.answered(op)?.client))
+    }
+
+    /// `None` if the operation has not ended, or is no longer remembered.
+    #[inline]
+    pub fn answered(&self, op: OperationId) -> Option<&FinishedOperation> {
+        let is_it = |finished: &&FinishedOperation| finished.op == op;
+        self.finished
+            .last()
+            .filter(is_it)
+            .or_else(|| self.finished.iter().rev().take(MAX_FINISHED).find(is_it))
+    }
+
+    /// Whether a guarantee has held for one client, or for all.
+    pub fn guarantee(&self, guarantee: SessionGuarantee, by: Option<ClientId>) -> Verdict {
+        let (first, count) = by.map_or((0, usize::MAX), |client| (client.index(), 1));
+        let checks =
+            || self.clients.iter().skip(first).take(count).map(|client| &client.checks[guarantee as usize]);
+        let evidence: Vec<Evidence> = checks().flat_map(|checks| checks.evidence.clone()).collect();
+        if !evidence.is_empty() {
+            Verdict::Violated(evidence)
+        } else if checks().all(|checks| checks.count == 0) {
+            let what = match guarantee {
+                SessionGuarantee::ReadYourWrites | SessionGuarantee::MonotonicReads => "read",
+                SessionGuarantee::MonotonicWrites | SessionGuarantee::WritesFollowReads => "write",
+            };
+            Verdict::Unknown(format!("no {what} was made that {} bears on", guarantee.name()))
+        } else {
+            Verdict::Holds
+        }
+    }
+
+    pub fn anomalies(&self) -> &Anomalies {
+        &self.anomalies
+    }
+
+    /// How often a client's guarantee was put to the test, and how often it did not hold.
+    pub fn observed(&self, client: ClientId, guarantee: SessionGuarantee) -> (u64, u64) {
+        let checks = self.clients.get(client.index()).map(|client| &client.checks[guarantee as usize]);
+        checks.map_or((0, 0), |checks| (checks.count, checks.violations))
+    }
+
+    pub fn atomicity(&self, key: KeyId) -> Atomicity {
+        self.keys.get(key.index()).map(|history| history.atomicity).unwrap_or_default()
+    }
+
+    /// How far `held` is behind the acknowledged writes of `key`; `None` if it is up to date.
+    pub fn staleness(&self, key: KeyId, held: &KeyState, simulation: &Simulation) -> Option<Staleness> {
+        self.keys[key.index()].staleness(held, u64::MAX, simulation)
+    }
+
+    /// `None` if the write is no longer remembered.
+    pub fn record(&self, key: KeyId, write: WriteId) -> Option<&WriteRecord> {
+        self.keys.get(key.index())?.record(write)
+    }
+
+    /// As [`Self::record`], for a recent write of any key.
+    pub fn find(&self, write: WriteId) -> Option<&WriteRecord> {
+        self.record(self.key_of(write)?, write)
+    }
+
+    /// The remembered writes of a key, the oldest first.
+    pub fn records(&self, key: KeyId) -> impl Iterator<Item = &WriteRecord> {
+        self.keys[key.index()].writes.iter()
+    }
+
+    /// The version that the preset gave `key` at the beginning. It has no record: no client wrote it.
+    pub fn initial_version(&self, key: KeyId) -> Option<&Version> {
+        self.keys.get(key.index())?.initial.as_deref()
+    }
+
+    /// The number of keys on which replicas differ.
+    pub fn diverged(&self) -> usize {
+        self.diverged_keys
+    }
+
+    pub fn differs(&self, key: KeyId) -> bool {
+        self.keys[key.index()].replicas_differ()
+    }
+
+    pub fn lost_its_disk(&self, node: NodeId) -> bool {
+        self.disks_lost.contains(&node)
+    }
+
+    /// The lost writes that are still remembered.
+    pub fn losses(&self, simulation: &Simulation) -> Vec<Loss> {
+        let keys = self.keys.iter();
+        keys.flat_map(|key| key.lost_records(simulation).map(|record| key.describe_loss(record, simulation)))
+            .collect()
+    }
+
+    /// The number of lost writes, forgotten ones included.
+    pub fn lost_writes(&self, simulation: &Simulation) -> u64 {
+        let lost =
+            |key: &KeyHistory| key.forgotten.outcomes.losses() + key.lost_records(simulation).count() as u64;
+        self.keys.iter().map(lost).sum()
+    }
+
+    /// The same for each key that has lost any. `losses` are [`Self::losses`].
+    pub fn lost_by_key(&self, losses: &[Loss]) -> Vec<(KeyId, u64)> {
+        let mut lost: Vec<(KeyId, u64)> =
+            self.keys.iter().map(|key| (key.key, key.forgotten.outcomes.losses())).collect();
+        for loss in losses {
+            lost[loss.key.index()].1 += 1;
+        }
+        lost.retain(|(_, count)| *count > 0);
+        lost
+    }
+
+    /// True if no replica holds a write, but a message or a hint still does: it may come, or be lost.
+    pub fn is_only_on_its_way(&self, key: KeyId, write: WriteId, simulation: &Simulation) -> bool {
+        self.record(key, write).is_some_and(|WriteRecord { version, .. }| {
+            !self.keys[key.index()].is_held(version, simulation) && is_on_its_way(version, simulation)
+        })
+    }
+
+    /// Why `winner` replaced `loser`; `None` if one of them is no longer remembered.
+    pub fn overwrite_reason(&self, winner: WriteId, loser: WriteId) -> Option<LossReason> {
+        Some(self.find(winner)?.reason_for_beating(self.find(loser)?))
+    }
+
+    /// The outcomes of all acknowledged writes until now.
+    pub fn write_outcomes(&self, simulation: &Simulation) -> WriteOutcomeCounts {
+        let mut counts = WriteOutcomeCounts::default();
+        for key in &self.keys {
+            counts.add(&key.forgotten.outcomes);
+            let acked = key.writes.iter().filter(|record| record.acked.is_some());
+            acked.for_each(|record| counts.count(key.outcome_of(record, simulation)));
+        }
+        let unfollowed = self.keys.iter().map(|key| key.acks.0).sum::<u64>() - counts.total();
+        WriteOutcomeCounts { unfollowed, ..counts }
+    }
+
+    /// The outcome of an acknowledged write; `None` if it is not remembered or not acknowledged.
+    pub fn write_outcome(&self, key: KeyId, write: WriteId, simulation: &Simulation) -> Option<WriteOutcome> {
+        let record = self.record(key, write).filter(|record| record.acked.is_some())?;
+        Some(self.keys[key.index()].outcome_of(record, simulation))
+    }
+
+    /// Of recent writes, in the order of their completion.
+    pub fn times_to_consistency(&self) -> impl Iterator<Item = SimDuration> {
+        let older = self.times_to_consistency.len().saturating_sub(MAX_TIMES);
+        self.times_to_consistency.iter().skip(older).copied()
+    }
+
+    /// The number of operations that were answered without error, and of all that have ended.
+    pub fn availability(&self) -> (u64, u64) {
+        let ok = self.tally.reads + self.tally.writes;
+        (ok, ok + self.tally.refused + self.tally.timed_out)
+    }
+
+    /// The operations during partitions, by the side on which they began.
+    pub fn sides(&self) -> impl Iterator<Item = &SideAvailability> {
+        self.sides.iter().filter(|side| side.total > 0)
+    }
+
+    /// The same in words; `None` if no operation began during a partition.
+    pub fn availability_by_side(&self, simulation: &Simulation) -> Option<String> {
+        let sides: Vec<String> = self.sides().map(|side| side.describe(simulation)).collect();
+        (!sides.is_empty()).then(|| sides.join(", "))
+    }
+}

@@ -1,0 +1,197 @@
+//! How far a state is behind the acknowledged writes of its key, and what a read needs of k.
+
+use std::{cell::LazyCell, sync::Arc};
+
+use super::{key_history::KeyHistory, write_record::WriteRecord};
+use crate::{
+    base::{RunPosition, SimTime, WriteId},
+    data::{KeyState, Version},
+    sim::Simulation,
+};
+
+/// How far behind a value is (SEMANTICS §1).
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Staleness {
+    /// Steps of acknowledged writes that are newer; concurrent ones count as one step.
+    pub versions: u64,
+    /// When the first newer write was acknowledged.
+    pub since: SimTime,
+    /// The newer writes, by order of acknowledgement; the initial value comes first.
+    pub missing: Vec<WriteId>,
+}
+
+impl KeyHistory {
+    /// As [`Self::staleness`]. Most reads of a key return the same state, so this remembers one that is fresh.
+    #[inline]
+    pub(super) fn staleness_of_read(
+        &mut self,
+        held: &KeyState,
+        acks: u64,
+        simulation: &Simulation,
+    ) -> Option<Staleness> {
+        let digest = held.digest();
+        if self.fresh_digest == Some(digest) {
+            return None;
+        }
+        let newer = self.newer_writes(held);
+        if newer.is_empty() && !held.is_empty() && self.missing_initial(held).is_none() {
+            self.fresh_digest = Some(digest);
+            return None;
+        }
+        self.measure(held, newer, acks, simulation)
+    }
+
+    /// How far `held` is behind the first `acks` acknowledged writes; `None` if it is not.
+    pub(super) fn staleness(&self, held: &KeyState, acks: u64, simulation: &Simulation) -> Option<Staleness> {
+        self.measure(held, self.newer_writes(held), acks, simulation)
+    }
+
+    /// An empty state stands for the last purged tombstone, if there is one.
+    fn or_purged(&self, held: &KeyState) -> Option<KeyState> {
+        self.purged_tombstone.as_ref().filter(|_| held.is_empty()).map(|it| KeyState::One(Arc::clone(it)))
+    }
+
+    /// The writes that `held` lacks and that are newer than all it shows, with or without an acknowledgement.
+    fn newer_writes(&self, held: &KeyState) -> Vec<&WriteRecord> {
+        let purged = self.or_purged(held);
+        let held = purged.as_ref().unwrap_or(held);
+        // A counter or a set misses every update that it has not seen, however early.
+        let shown = if held.as_crdt().is_some() { &[] } else { held.versions() };
+        let is_newer = |record: &&WriteRecord| shown.iter().all(|shown| self.is_newer(record, shown));
+        match held {
+            KeyState::One(one) => {
+                let lacks = |record: &&WriteRecord| record.id != one.id && !one.covers(&record.version);
+                self.writes.iter().filter(lacks).filter(is_newer).collect()
+            }
+            _ => self.writes.iter().filter(|record| !includes(held, record)).filter(is_newer).collect(),
+        }
+    }
+
+    /// True if a write is newer than the one shown (SEMANTICS §1): it happened later, or the two overlap in real time and
+    /// the replicas will agree on it. Clocks decide only where time itself does not.
+    fn is_newer(&self, record: &WriteRecord, shown: &Version) -> bool {
+        if record.version.covers(shown) || self.initial.as_ref().is_some_and(|initial| initial.id == shown.id)
+        {
+            return true;
+        }
+        let other = self.record(shown.id);
+        other.is_some_and(|other| record.follows(other))
+            || !other.is_some_and(|other| other.follows(record))
+                // The later of two writes in a log was made on top of the other.
+                && !self.conflicts.uses_log_order()
+                && !self.conflicts.prefers(shown, &record.version)
+    }
+
+    fn measure(
+        &self,
+        held: &KeyState,
+        mut missing: Vec<&WriteRecord>,
+        acks: u64,
+        simulation: &Simulation,
+    ) -> Option<Staleness> {
+        let purged = self.or_purged(held);
+        let held = purged.as_ref().unwrap_or(held);
+        // A write can still come if anything keeps it, or keeps a lacking write that was made on top of it.
+        let comes = |record: &WriteRecord| self.is_kept(&record.version, simulation);
+        let heirs = LazyCell::new(|| {
+            self.writes.iter().filter(|heir| !includes(held, heir) && comes(heir)).collect::<Vec<_>>()
+        });
+        missing.retain(|record| {
+            let stands_for =
+                |heir: &&WriteRecord| heir.version.covers(&record.version) || heir.replaces(record);
+            record.acked.is_some_and(|(place, _)| place <= acks)
+                && (comes(record) || record.superseded && heirs.iter().any(stands_for))
+        });
+        missing.sort_by_key(|record| record.acked);
+        let initial = self.missing_initial(held).filter(|initial| self.is_initial_kept(initial, simulation));
+        let first_ack = if initial.is_some() { SimTime::ZERO } else { missing.first()?.acked?.1 };
+        let versions = || initial.into_iter().chain(missing.iter().map(|record| &record.version));
+        // A state without any write also misses the forgotten ones.
+        let has_no_write = held.is_empty()
+            || self.initial.as_ref().is_some_and(|it| KeyState::digest_of_write(it.id) == held.digest());
+        let forgotten = self.forgotten.survivors.as_ref().filter(|_| has_no_write && !missing.is_empty());
+        let (since, steps) =
+            forgotten.map_or((first_ack, 0), |(since, steps, _)| (first_ack.min(*since), *steps));
+        let missing = versions().map(|version| version.id).collect();
+        Some(Staleness { versions: steps + count_steps(versions()), since, missing })
+    }
+
+    /// The initial value, if `held` lacks it. Every written value is newer, but a counter or a set adds to it.
+    pub(super) fn missing_initial(&self, held: &KeyState) -> Option<&Arc<Version>> {
+        let is_empty = held.is_empty() && self.purged_tombstone.is_none();
+        let lacks = held.as_crdt().map_or(is_empty, |state| !state.includes_initial_value());
+        self.initial.as_ref().filter(|_| lacks)
+    }
+
+    /// True if anything still keeps the initial value, or a write that was made on top of it.
+    fn is_initial_kept(&self, initial: &Version, simulation: &Simulation) -> bool {
+        if self.is_crdt {
+            let mut states =
+                simulation.node_ids().filter_map(|node| simulation.held(node, self.key).as_crdt());
+            return states.any(|state| state.includes_initial_value());
+        }
+        let mut heirs = self.writes.iter().map(|record| &record.version).filter(|heir| heir.covers(initial));
+        self.is_kept(initial, simulation) || heirs.any(|heir| self.is_kept(heir, simulation))
+    }
+
+    /// Notes what a read needs of k that began at `asked`, after `acks` acknowledgements.
+    #[inline]
+    pub(super) fn judge_atomicity(
+        &mut self,
+        held: &KeyState,
+        (acks, asked): (u64, SimTime),
+        at: RunPosition,
+    ) {
+        let Some(missed) = self.certainly_missed(held, acks, asked) else {
+            self.atomicity.unjudged += 1;
+            return;
+        };
+        self.atomicity.judged += 1;
+        if missed + 1 > self.atomicity.k {
+            (self.atomicity.k, self.atomicity.at) = (missed + 1, at);
+        }
+    }
+
+    /// The number of remembered writes that began after the acknowledgement of the one that was read, and were acknowledged
+    /// before the read began. Equal times are no order.
+    #[inline]
+    fn certainly_missed(&self, held: &KeyState, acks: u64, begun: SimTime) -> Option<u64> {
+        let remembers_all = self.forgotten.count == 0;
+        let (later, after) = match held {
+            KeyState::One(version) => match self.index_of(version.id) {
+                Some(index) => {
+                    // A write without an acknowledgement may take effect at any time.
+                    let Some((_, acked)) = self.writes[index].acked else { return Some(0) };
+                    (index + 1, Some(acked))
+                }
+                // The initial value.
+                None => remembers_all.then_some((0, None))?,
+            },
+            KeyState::Empty => (remembers_all && self.purged_tombstone.is_none()).then_some((0, None))?,
+            KeyState::Siblings(_) | KeyState::VectorSiblings(_) | KeyState::Crdt(_) => return None,
+        };
+        let is_missed = |record: &&WriteRecord| {
+            record.acked.is_some_and(|(place, acked)| place <= acks && acked < begun)
+                && record.request.is_some_and(|request| Some(request.at) > after)
+        };
+        Some(self.writes[later..].iter().filter(is_missed).count() as u64)
+    }
+}
+
+fn includes(held: &KeyState, record: &WriteRecord) -> bool {
+    held.contains(&record.version) || held.covers(&record.version)
+}
+
+/// Concurrent versions count as one step.
+fn count_steps<'a>(versions: impl Iterator<Item = &'a Arc<Version>>) -> u64 {
+    let mut step: Vec<&Version> = Vec::new();
+    let mut steps = 0;
+    for version in versions {
+        if step.is_empty() || step.iter().any(|earlier| version.context.covers(earlier.dot)) {
+            steps += 1;
+            step.clear();
+        }
+        step.push(version);
+    }
+    steps
+}

@@ -1,0 +1,183 @@
+//! The state of the ledger.
+
+use std::{collections::BTreeSet, sync::Arc};
+
+use super::{
+    client_history::{ClientHistory, KnownVersions},
+    key_history::{ConsistencyTimes, KeyHistory},
+};
+use crate::{
+    action::KeyOperation,
+    base::{
+        ClientId, KeyId, NodeId, OperationId, OperationTable, RunPosition, SimDuration, SimTime, WriteId,
+    },
+    check::{Anomalies, SideAvailability, Staleness, run_history::ChunkedLog},
+    data::{KeyState, Version},
+    sim::Simulation,
+};
+
+#[derive(Debug, Clone)]
+pub struct Ledger {
+    pub(super) keys: Vec<KeyHistory>,
+    pub(super) clients: Vec<ClientHistory>,
+    pub(super) diverged_keys: usize,
+    pub(super) open: OperationTable<OpenRequest>,
+    /// The newest read, while it needs no copy of its client's known versions: they have not changed since it began.
+    pub(super) newest_read: Option<OperationId>,
+    pub(super) finished: ChunkedLog<FinishedOperation, 64>,
+    /// The keys of recent writes, in the order of their ids, and the last id.
+    pub(super) written_keys: (ChunkedLog<KeyId, 256>, WriteId),
+    pub(super) anomalies: Anomalies,
+    pub(super) suspects: LossSuspects,
+    /// A replica has lost data, so it may lack versions that the clients' pasts have dropped.
+    pub(super) pasts_are_incomplete: bool,
+    /// The first write of each member that took one while another member of its set was primary, too.
+    pub(super) rival_writes: Vec<(NodeId, Arc<Version>, RunPosition)>,
+    pub(super) disks_lost: BTreeSet<NodeId>,
+    pub(super) times_to_consistency: ConsistencyTimes,
+    pub(super) sides: Vec<SideAvailability>,
+    /// How far the stalest reads were behind: in versions, and in time.
+    pub(in crate::check) worst_staleness: (u64, SimDuration),
+    pub tally: Tally,
+    pub last_read: Option<ReadRecord>,
+    /// The last write, or the last end of a fault. Convergence is timed from there.
+    pub disturbed: SimTime,
+    /// Since when all replicas of every key hold the same.
+    pub converged_since: Option<SimTime>,
+}
+
+/// Running counts.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Tally {
+    pub sent: u64,
+    pub delivered: u64,
+    /// Lost by a link.
+    pub lost: u64,
+    /// Dropped at a partition.
+    pub partition: u64,
+    /// Dropped at a replica that was down, or frozen with a full queue.
+    pub down: u64,
+    pub reads: u64,
+    pub stale_reads: u64,
+    pub writes: u64,
+    /// Operations that failed and certainly did nothing.
+    pub refused: u64,
+    /// Operations with an unknown outcome.
+    pub timed_out: u64,
+}
+
+/// A finished read.
+#[derive(Debug, Clone)]
+pub struct ReadRecord {
+    pub op: OperationId,
+    pub client: ClientId,
+    pub node: NodeId,
+    pub key: KeyId,
+    pub found: KeyState,
+    pub staleness: Option<Arc<Staleness>>,
+    pub at: RunPosition,
+    /// The time from the last acknowledgement of a write of the key to the read's beginning.
+    pub(in crate::check) age: Option<SimDuration>,
+}
+
+#[derive(Debug, Clone)]
+pub struct FinishedOperation {
+    pub op: OperationId,
+    pub client: ClientId,
+    pub node: NodeId,
+    pub key: KeyId,
+    pub act: Arc<KeyOperation>,
+    pub at: SimTime,
+    pub answered: SimTime,
+    pub staleness: Option<Arc<Staleness>>,
+}
+
+/// An operation whose client waits.
+#[derive(Debug, Clone)]
+pub(super) struct OpenRequest {
+    pub(super) op: OperationId,
+    pub(super) client: ClientId,
+    pub(super) node: NodeId,
+    pub(super) key: KeyId,
+    pub(super) action: Arc<KeyOperation>,
+    pub(super) at: RunPosition,
+    /// The index of its side of a partition.
+    pub(super) side: Option<usize>,
+    /// [`KeyHistory::acks`] at its beginning.
+    pub(super) acks: (u64, Option<SimTime>),
+    /// The lengths of its client's pasts at its beginning.
+    pub(super) pasts: [u32; 2],
+    /// The versions that a read must reflect, unless it is [`Ledger::newest_read`].
+    pub(super) known: Option<KnownVersions>,
+    /// The version of a write.
+    pub(super) version: Option<Arc<Version>>,
+}
+
+/// Writes that may be lost: no replica holds them, or the ledger has yet to look.
+#[derive(Debug, Clone, Default)]
+pub(super) struct LossSuspects {
+    /// The newest last.
+    pub(super) all: Vec<LossSuspect>,
+    /// Some write has had to wait for writes of other keys.
+    pub(super) has_seen_dependencies: bool,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct LossSuspect {
+    pub(super) key: KeyId,
+    /// `None`: the forgotten writes of the key.
+    pub(super) write: Option<WriteId>,
+    /// Its copies may have changed since the last look.
+    pub(super) is_due: bool,
+}
+
+pub(super) const MAX_TIMES: usize = 4_096;
+pub(super) const MAX_FINISHED: usize = 256;
+pub(super) const MAX_WRITTEN_KEYS: usize = 16_384;
+
+impl Ledger {
+    pub fn new(simulation: &Simulation) -> Self {
+        let mut ledger = Self {
+            keys: Vec::new(),
+            clients: Vec::new(),
+            diverged_keys: 0,
+            open: OperationTable::default(),
+            newest_read: None,
+            finished: ChunkedLog::of_newest(MAX_FINISHED),
+            written_keys: (ChunkedLog::of_newest(MAX_WRITTEN_KEYS), WriteId(0)),
+            anomalies: Anomalies::new(simulation.names()),
+            suspects: LossSuspects::default(),
+            pasts_are_incomplete: false,
+            rival_writes: Vec::new(),
+            disks_lost: BTreeSet::new(),
+            times_to_consistency: ChunkedLog::of_newest(MAX_TIMES),
+            sides: Vec::new(),
+            worst_staleness: (0, SimDuration::ZERO),
+            tally: Tally::default(),
+            last_read: None,
+            disturbed: SimTime::ZERO,
+            converged_since: Some(SimTime::ZERO),
+        };
+        ledger.add_keys_and_clients(simulation);
+        ledger
+    }
+
+    pub(super) fn add_keys_and_clients(&mut self, simulation: &Simulation) {
+        let new_keys = simulation.key_ids().skip(self.keys.len());
+        self.keys.extend(new_keys.map(|key| KeyHistory::new(key, simulation)));
+        self.clients.resize_with(simulation.clients().len(), ClientHistory::default);
+    }
+
+    /// The size of a clone, in units of about fifty bytes.
+    pub fn weight(&self) -> u64 {
+        let keys: usize = self.keys.iter().map(KeyHistory::weight).sum();
+        (keys + self.clients.iter().map(ClientHistory::weight).sum::<usize>()) as u64
+    }
+
+    /// The key of a recent write.
+    pub(super) fn key_of(&self, write: WriteId) -> Option<KeyId> {
+        let (keys, last) = &self.written_keys;
+        let younger = last.0.checked_sub(write.0)? as usize;
+        keys.get(keys.len().checked_sub(younger + 1)?).copied().filter(|_| younger < MAX_WRITTEN_KEYS)
+    }
+}

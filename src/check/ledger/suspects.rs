@@ -1,0 +1,151 @@
+//! Finds the step in which a write is lost. A fact makes a write a suspect; the ledger then looks at it after each step that may
+//! have changed its copies, until a replica holds it again or nothing keeps it.
+
+use std::sync::Arc;
+
+use super::{
+    key_history::KeyHistory,
+    losses::is_on_its_way,
+    state::{Ledger, LossSuspect},
+    write_record::{LossStatus, WriteRecord, WriteReply},
+};
+use crate::{
+    base::{KeyId, RunPosition, WriteId},
+    check::anomaly_note::{AnomalyDetail, AnomalyNote, LossDetail},
+    protocol::MessageKind,
+    sim::{EventKind, Simulation},
+};
+
+/// The limit for suspects that only a message or a hint keeps. The loss of an older one is counted, but gets no anomaly.
+const MAX_SUSPECTS: usize = 128;
+
+impl Ledger {
+    pub(super) fn suspect(&mut self, key: KeyId, write: WriteId) {
+        let record = self.keys[key.index()].record_mut(write);
+        if let Some(record) = record.filter(|record| record.loss == LossStatus::Unsuspected) {
+            record.loss = LossStatus::Suspected;
+            self.suspects.all.push(LossSuspect { key, write: Some(write), is_due: true });
+        }
+    }
+
+    /// Suspects each write of the key that matches.
+    pub(super) fn suspect_where(&mut self, key: KeyId, matches: impl Fn(&WriteRecord) -> bool) {
+        let records = self.keys[key.index()].writes.iter_mut();
+        for record in records.filter(|record| record.loss == LossStatus::Unsuspected && matches(record)) {
+            record.loss = LossStatus::Suspected;
+            self.suspects.all.push(LossSuspect { key, write: Some(record.id), is_due: true });
+        }
+    }
+
+    pub(super) fn suspect_key(&mut self, key: KeyId) {
+        self.suspect_where(key, |_| true);
+        let is_listed = |suspect: &LossSuspect| suspect.key == key && suspect.write.is_none();
+        if self.keys[key.index()].forgotten.count > 0 && !self.suspects.all.last().is_some_and(is_listed) {
+            self.suspects.all.push(LossSuspect { key, write: None, is_due: true });
+        }
+    }
+
+    pub(super) fn suspect_all(&mut self) {
+        (0..self.keys.len()).for_each(|key| self.suspect_key(KeyId::at(key)));
+    }
+
+    /// Marks the suspects whose copies this fact may have changed. One too many costs time, one too few delays a loss.
+    #[inline(never)]
+    pub(super) fn wake_suspects(&mut self, kind: &EventKind, simulation: &Simulation) {
+        use EventKind::{Delivered, Dropped};
+        let protocol = &simulation.settings().protocol;
+        let key = match kind {
+            EventKind::Sent { .. }
+            | EventKind::Asked { .. }
+            | EventKind::Redirected { .. }
+            | EventKind::Deferred { .. } => return,
+            Delivered { kind: MessageKind::WriteAck, .. } | Dropped { kind: MessageKind::WriteAck, .. }
+                if protocol.hints().is_none() && protocol.retransmit().is_none() =>
+            {
+                return;
+            }
+            Delivered { kind: MessageKind::Write, carries: Some(write), .. }
+            | Dropped { kind: MessageKind::Write, carries: Some(write), .. } => self.key_of(*write),
+            EventKind::Stored { key, .. }
+            | EventKind::Rejected { key, .. }
+            | EventKind::CoordinatorActed { key, .. } => Some(*key),
+            EventKind::Accepted { version, .. } => Some(version.key),
+            EventKind::Answered { op, .. } => self.open.get(*op).map(|request| request.key),
+            _ => None,
+        };
+        self.suspects
+            .all
+            .iter_mut()
+            .for_each(|suspect| suspect.is_due |= key.is_none_or(|key| key == suspect.key));
+    }
+
+    /// Logs the suspects that are lost by now. `facts` is the number of facts in this step.
+    #[inline(never)]
+    pub(super) fn check_suspects(&mut self, facts: usize, simulation: &Simulation) {
+        let settings = simulation.settings();
+        // A silent step may have changed anything. So may a message of another key, where keys travel together.
+        let all_are_due = facts == 0
+            || settings.anti_entropy.is_some()
+            || !settings.protocol.has_no_leader()
+            || self.suspects.has_seen_dependencies;
+        let Self { keys, suspects, anomalies, .. } = self;
+        suspects.all.retain_mut(|suspect| {
+            let history = &mut keys[suspect.key.index()];
+            if !std::mem::take(&mut suspect.is_due) && !all_are_due {
+                return true;
+            }
+            let Some(write) = suspect.write else { return history.check_forgotten(simulation) };
+            let Some(index) = history.index_of(write) else { return false };
+            let status = history.loss_status(&history.writes[index], simulation);
+            if status == LossStatus::Reported {
+                anomalies.push(history.loss_note(&history.writes[index], simulation));
+            }
+            history.writes[index].loss = status;
+            status == LossStatus::Suspected
+        });
+        for LossSuspect { key, write, .. } in
+            suspects.all.drain(..suspects.all.len().saturating_sub(MAX_SUSPECTS))
+        {
+            if let Some(record) = write.and_then(|write| keys[key.index()].record_mut(write)) {
+                record.loss = LossStatus::Unsuspected;
+            }
+        }
+    }
+}
+
+impl KeyHistory {
+    fn loss_status(&self, record: &WriteRecord, simulation: &Simulation) -> LossStatus {
+        let version = &record.version;
+        if record.reply == WriteReply::Failed
+            || !self.must_be_kept(record, simulation)
+            || self.is_held(version, simulation)
+        {
+            LossStatus::Unsuspected
+        } else if record.reply == WriteReply::Awaited || is_on_its_way(version, simulation) {
+            LossStatus::Suspected
+        } else {
+            LossStatus::Reported
+        }
+    }
+
+    fn loss_note(&self, record: &WriteRecord, simulation: &Simulation) -> AnomalyNote {
+        let winner = |(winner, _, first): (WriteId, _, RunPosition)| {
+            Some((Arc::clone(&self.record(winner)?.version), first.at))
+        };
+        let detail = AnomalyDetail::Lost(Box::new(LossDetail {
+            version: Arc::clone(&record.version),
+            accepted: record.accepted,
+            acked: record.acked.map(|(_, at)| at),
+            winner: record.dropped_for.and_then(winner),
+            why: self.loss_text(record, simulation),
+        }));
+        AnomalyNote {
+            at: simulation.position(),
+            key: self.key,
+            node: record.coordinator,
+            client: None,
+            op: None,
+            detail,
+        }
+    }
+}

@@ -1,0 +1,173 @@
+//! The record of one write.
+
+use std::sync::Arc;
+
+use crate::{
+    base::{ClientId, NodeId, RunPosition, SimTime, WriteId},
+    check::{LossReason, WriteOutcome, anomaly_note::WriteOrigin},
+    data::{CausalOrder, Version},
+    sim::DropReason,
+};
+
+#[derive(Debug, Clone)]
+pub struct WriteRecord {
+    /// The version's id, repeated here for searches.
+    pub(super) id: WriteId,
+    pub version: Arc<Version>,
+    pub coordinator: NodeId,
+    pub accepted: RunPosition,
+    /// `None` if its client had given up before a replica accepted it.
+    pub(super) request: Option<WriteRequest>,
+    pub(super) reply: WriteReply,
+    /// Its place in the order of acknowledgements of its key, from 1, and the time.
+    pub acked: Option<(u64, SimTime)>,
+    pub(super) reflected: ReflectionTimes,
+    /// The number of its replicas that have yet to reflect it. A lost disk does not raise it again from 0.
+    pub(super) missing: usize,
+    /// When the last replica came to reflect it.
+    pub consistent: Option<SimTime>,
+    /// A later write was made on top of it while it was not lost.
+    pub superseded: bool,
+    /// The first write for which a replica dropped it, the relation of that write to it, and the position.
+    pub dropped_for: Option<(WriteId, CausalOrder, RunPosition)>,
+    /// Why it gave way, unless the other write was made on top of it.
+    pub(super) overwrite_reason: Option<LossReason>,
+    /// [`LossReason::RolledBack`] or [`LossReason::TombstonePurged`], once a replica has removed it so.
+    pub(super) removal: Option<LossReason>,
+    pub(super) loss: LossStatus,
+    /// The lengths of its client's two pasts at its request; 0 once a replica has shown it without that past.
+    pub(super) unbroken_pasts: [u32; 2],
+    /// Copies of it that never arrived: receiver, reason and time.
+    pub(in crate::check) dropped_copies: Vec<(NodeId, DropReason, SimTime)>,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct WriteRequest {
+    pub(super) client: ClientId,
+    /// The replica, if the client counts as another one at each replica.
+    pub(super) only_at: Option<NodeId>,
+    pub(super) at: SimTime,
+    /// The number of acknowledged writes of the key at that time.
+    pub(super) acks: u64,
+    /// The lengths of the client's two pasts at that time.
+    pub(super) pasts: [u32; 2],
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum WriteReply {
+    Awaited,
+    Failed,
+    Acknowledged,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum LossStatus {
+    Unsuspected,
+    Suspected,
+    /// The log of anomalies has its loss.
+    Reported,
+}
+
+/// By replica: since when it reflects a write. Every write has such a list, so a small cluster's needs no allocation.
+#[derive(Debug, Clone)]
+pub(super) enum ReflectionTimes {
+    Inline([SimTime; INLINE_REPLICAS]),
+    Shared(Arc<[SimTime]>),
+}
+
+const INLINE_REPLICAS: usize = 6;
+const NEVER: SimTime = SimTime(u64::MAX);
+
+impl ReflectionTimes {
+    pub(super) fn never(nodes: usize) -> Self {
+        if nodes <= INLINE_REPLICAS {
+            Self::Inline([NEVER; INLINE_REPLICAS])
+        } else {
+            Self::Shared(std::iter::repeat_n(NEVER, nodes).collect())
+        }
+    }
+
+    #[inline]
+    pub(super) fn set(&mut self, node: NodeId, since: Option<SimTime>) {
+        let times: &mut [SimTime] = match self {
+            Self::Inline(times) => times,
+            Self::Shared(times) => Arc::make_mut(times),
+        };
+        times[node.index()] = since.unwrap_or(NEVER);
+    }
+}
+
+impl WriteRequest {
+    /// True if the same client wrote `earlier`, and had its acknowledgement.
+    pub(super) fn follows_own(&self, earlier: &WriteRecord) -> bool {
+        earlier.request.is_some_and(|it| (it.client, it.only_at) == (self.client, self.only_at))
+            && earlier.acked.is_some_and(|(place, _)| place <= self.acks)
+    }
+}
+
+impl WriteRecord {
+    /// When the replica first held it, or a version that supersedes or beats it.
+    #[inline]
+    pub fn reflected(&self, node: NodeId) -> Option<SimTime> {
+        let times: &[SimTime] = match &self.reflected {
+            ReflectionTimes::Inline(times) => times,
+            ReflectionTimes::Shared(times) => times,
+        };
+        Some(times[node.index()]).filter(|since| *since != NEVER)
+    }
+
+    /// True if it began after `other` was acknowledged. Equal times are no order, unless one client made both.
+    pub(super) fn follows(&self, other: &Self) -> bool {
+        let began_later = |request: &WriteRequest| other.acked.is_some_and(|(_, acked)| request.at > acked);
+        self.request.as_ref().is_some_and(began_later) || self.replaces(other)
+    }
+
+    /// True if the client that wrote `other` wrote this one later.
+    pub(super) fn replaces(&self, other: &Self) -> bool {
+        self.request.as_ref().is_some_and(|request| request.follows_own(other))
+    }
+
+    pub(super) fn writer(&self) -> Option<ClientId> {
+        self.request.as_ref().map(|request| request.client)
+    }
+
+    pub(super) fn is_purged(&self) -> bool {
+        self.removal == Some(LossReason::TombstonePurged)
+    }
+
+    pub(super) fn origin(&self) -> WriteOrigin {
+        WriteOrigin {
+            version: self.version.without_dependencies(),
+            accepted: Some((self.accepted, self.coordinator)),
+        }
+    }
+
+    /// Why it replaced `loser`: the replicas could not order the two, or ordered them wrongly.
+    pub(super) fn reason_for_beating(&self, loser: &Self) -> LossReason {
+        if self.replaces(loser) {
+            LossReason::Rewritten
+        } else if self.version.stamp == loser.version.stamp {
+            if self.version.value.is_tombstone() { LossReason::DeleteWins } else { LossReason::EqualStamps }
+        } else if loser.follows(self) || loser.version.descends_from(&self.version) {
+            LossReason::ClockSkew
+        } else {
+            LossReason::Concurrent
+        }
+    }
+
+    /// Meaningless for a write that is not lost.
+    pub fn loss_reason(&self) -> LossReason {
+        self.removal.or(self.overwrite_reason).unwrap_or(LossReason::StorageLost)
+    }
+
+    /// The outcome of a write of which no copy is left.
+    pub(super) fn loss_outcome(&self) -> WriteOutcome {
+        use LossReason::{ClockSkew, RolledBack, StorageLost, TombstonePurged};
+        match (self.loss_reason(), self.dropped_for) {
+            (RolledBack, _) => WriteOutcome::RolledBack,
+            (ClockSkew | StorageLost | TombstonePurged, _) => WriteOutcome::Lost,
+            (_, Some((_, CausalOrder::Concurrent, _))) => WriteOutcome::Overwritten,
+            _ => WriteOutcome::Lost,
+        }
+    }
+}
