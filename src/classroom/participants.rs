@@ -168,9 +168,9 @@ impl Classroom {
         let name = normalize_name(name).ok_or(JoinError::NoName)?;
         let mut joined = Err(JoinError::Full);
         self.change(|class| {
-            let taken = TakenNames::new(class.present().map(|participant| &*participant.name));
-            if taken.contains(&name) {
-                joined = Err(JoinError::Taken(taken.free_variant(&name)));
+            let names = TakenNames::new(class.present().map(|participant| &*participant.name));
+            if names.contains(&name) {
+                joined = Err(JoinError::Taken(names.free_variant(&name)));
             } else if class.present().count() < MAX_CLIENTS {
                 if class.participants.len() >= 2 * MAX_CLIENTS
                     && let Some(oldest) =

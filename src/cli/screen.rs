@@ -138,11 +138,13 @@ fn start_actor(
     scenario: Arc<Scenario>,
     start: LaboratoryOptions,
     ui: &Ui,
-    served: Option<(TcpListener, Arc<ServerInfo>)>,
+    listening: Option<(TcpListener, Arc<ServerInfo>)>,
 ) -> std::io::Result<ActorHandle> {
     let folder = JournalFolder::of_user(|name| std::env::var_os(name));
     let journal = JournalWriter::new(folder, Arc::clone(&ui.class));
-    let Some((listener, server)) = served else { return Ok(spawn_with_journal(scenario, start, journal).0) };
+    let Some((listener, server)) = listening else {
+        return Ok(spawn_with_journal(scenario, start, journal).0);
+    };
     let handle = spawn_cluster(scenario, start, journal)?;
     handle.keep_state(
         StatePart::Server,

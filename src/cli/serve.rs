@@ -116,7 +116,11 @@ async fn resume(
     let back =
         snapshots.wait_for(|it| Arc::ptr_eq(&it.scenario, &run.scenario) && it.notification.number > 0);
     let message = back.await.ok().and_then(|snapshot| snapshot.notification.message.clone());
-    message.filter(|it| it.is_error()).into_iter().for_each(|why| out.error(&format!("warning: {why}")));
+    if let Some(why) = message
+        && why.is_error()
+    {
+        out.error(&format!("warning: {why}"));
+    }
     if server.clock == ClockMode::WallClock {
         drop(handle.requests.send(LaboratoryRequest::Play));
     }

@@ -182,16 +182,16 @@ fn a_phone_stays_in_although_the_new_program_has_another_code() {
     let token =
         joined.split_once("set-cookie: laggard=").expect("a cookie").1.split(';').next().unwrap_or_default();
     let cookies = format!("Cookie: code=FIRST; laggard={token}\r\n");
-    let post = |body: &str| request(&address, "POST /class", &cookies, body).expect("an answer");
-    assert_eq!(post(r#"{"write": "green"}"#).0, 200);
+    let ask = |body: &str| request(&address, "POST /class", &cookies, body).expect("an answer");
+    assert_eq!(ask(r#"{"write": "green"}"#).0, 200);
     kill(&pty);
 
     let mut pty = open("SECOND");
-    assert_eq!(post("{}").0, 401);
+    assert_eq!(ask("{}").0, 401);
     pty.send("U");
     pty.wait_text("the session is back");
     pty.send(" ");
-    let (status, read) = post("{}");
+    let (status, read) = ask("{}");
     assert!(status == 200 && read.contains("green"), "{read}");
     assert_eq!(request(&address, "GET /kv/x", "Cookie: code=FIRST\r\n", "").expect("an answer").0, 401);
 }

@@ -153,7 +153,9 @@ pub(super) fn read_header(reader: &mut impl BufRead) -> Result<(JournalHeader, u
 pub fn encode_journal(scenario: &Scenario, seed: Seed, log: &[LoggedCommand], end: RunPosition) -> String {
     let mut text = String::new();
     JournalRecord::start(scenario, seed).append_to(&mut text);
-    log.iter().for_each(|logged| JournalRecord::command(logged).append_to(&mut text));
+    for logged in log {
+        JournalRecord::command(logged).append_to(&mut text);
+    }
     JournalRecord::End(end).append_to(&mut text);
     text
 }
