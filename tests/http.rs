@@ -63,8 +63,8 @@ impl Server {
         output.read_line(&mut line).expect("a line");
         // The server prints more lines.
         child.stdout = Some(output.into_inner());
-        let link = line.trim().rsplit_once("http://").expect("an address").1;
-        Self { child, address: link.split('/').next().unwrap_or_default().to_owned() }
+        let url = line.trim().rsplit_once("http://").expect("an address").1;
+        Self { child, address: url.split('/').next().unwrap_or_default().to_owned() }
     }
 
     /// The status of the answer, and its body.

@@ -1,5 +1,5 @@
 title: c shows the write of p only after a write that was made on top of it
-cluster: {replicas: [{name: a, clock: {skew: 10s}}, b, c, d], replication: {leaderless: {write: one, read: one}}}
+cluster: {replicas: [{name: a, clock: {skew: 10s}}, b, c, d], replication: {leaderless: {n: all, write: one, read: one}}}
 network: {latency: 10ms, links: [{from: a, to: c, latency: 1s}, {from: d, to: c, latency: 5s}]}
 clients: [{name: p, at: a}, {name: q, at: b}, {name: r, at: d}]
 data: {x: 0, y: 0}

@@ -31,10 +31,10 @@ fn the_header_names_the_version_whatever_the_client_has_read() {
 fn a_patch_merges_only_into_the_version_that_it_names() {
     let primary = "title: Slow\ncluster: {replicas: [a, b, c], replication: {primary: {}}}\n\
                    network: {latency: 1s}\ndata: {x: 1}\n";
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("slow-primary.yaml");
-    fs::write(&path, primary).expect("a file");
+    let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("slow-primary.yaml");
+    fs::write(&file, primary).expect("a file");
     for (preset, leader, query) in
-        [("dynamodb-global", "us1", "?at=us2"), (path.to_str().expect("UTF-8"), "a", "")]
+        [("dynamodb-global", "us1", "?at=us2"), (file.to_str().expect("UTF-8"), "a", "")]
     {
         let server = Server::start(preset);
         let at_leader = format!("{PROFILE}?at={leader}");
