@@ -6,7 +6,7 @@
 //!
 //! Monotonic writes and writes follow reads are judged at the replicas. They are broken when a replica shows a write without one
 //! that must come before it, even if no client reads there. A replica that has lost its disk is judged as any other. One that
-//! gets a key because N has grown is not judged by the writes that all earlier replicas of the key had.
+//! gets a key because N has grown is not judged by a client's writes that all earlier replicas of the key had.
 
 use std::sync::Arc;
 
@@ -356,9 +356,7 @@ impl KeyHistory {
     fn lacked_at(&self, node: NodeId, entry: &PastEntry, simulation: &Simulation) -> Option<WriteOrigin> {
         let held = || Some(simulation.held(node, self.key)).filter(|_| self.is_owner(node));
         let Some(record) = self.record(entry.write) else {
-            let initial = self
-                .missing_initial(held()?)
-                .filter(|initial| initial.id == entry.write && self.wiped.contains(&node))?;
+            let initial = self.missing_initial(held()?).filter(|initial| initial.id == entry.write)?;
             return Some(WriteOrigin { version: Arc::clone(initial), accepted: None });
         };
         let version = entry.reading.as_ref().unwrap_or(&record.version);

@@ -88,7 +88,7 @@ impl Ledger {
             EventKind::HintStored { key, write, over: Some((loser, relation)), .. } => {
                 self.on_drop(key, loser, (write, relation), at);
             }
-            EventKind::HintExpired { key, .. } => self.suspect_key(key),
+            EventKind::HintExpired { .. } => self.suspect_all(),
             EventKind::Redirected { op, to, .. } => {
                 self.open.get_mut(op).into_iter().for_each(|it| it.node = to);
             }
@@ -118,6 +118,8 @@ impl Ledger {
                 self.add_keys_and_clients(simulation);
                 self.anomalies.set_names(simulation.names());
                 if let Command::Set(SettingChange::Copies(_)) = **command {
+                    // A hint for a replica that has left its key keeps nothing.
+                    self.suspect_all();
                     self.disturbed = at.at;
                     self.keys
                         .iter_mut()
