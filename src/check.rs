@@ -3,6 +3,7 @@
 //! and [`linear`] judge histories of clients from any source; [`run_history`] records a run. Nothing here changes the run.
 
 mod anomalies;
+mod anomaly_kind;
 mod anomaly_note;
 mod backtracking;
 mod conditions;
@@ -23,7 +24,8 @@ mod summary;
 mod verdict;
 mod write_outcomes;
 
-pub use anomalies::{Anomalies, Anomaly, AnomalyCount, AnomalyKind};
+pub use anomalies::{Anomalies, Anomaly, AnomalyCount};
+pub use anomaly_kind::AnomalyKind;
 pub use conditions::ConditionJudge;
 pub use ledger::{Atomicity, FinishedOperation, Ledger, Loss, ReadRecord, Staleness, Tally, WriteRecord};
 pub use meters::{Bucket, Meters, Reads};

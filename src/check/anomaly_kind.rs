@@ -1,0 +1,46 @@
+//! The kinds of anomalies, and their names.
+
+use crate::action::SessionGuarantee;
+
+/// What kind of thing went wrong.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum AnomalyKind {
+    /// A read missed a write that was acknowledged before it began (SEMANTICS §1).
+    StaleRead,
+    /// A session guarantee did not hold (Terry et al. 1994).
+    Broken(SessionGuarantee),
+    /// An acknowledged write is held nowhere and comes from nowhere any more, though nothing was written on
+    /// top of it.
+    LostWrite,
+    /// Two members of one set took themselves for the primary, and both took writes.
+    SplitBrain,
+    /// An operation failed or stayed unknown, the first of its client since one was answered.
+    Unavailable,
+}
+
+impl AnomalyKind {
+    pub const ALL: [Self; 8] = [
+        Self::StaleRead,
+        Self::Broken(SessionGuarantee::ReadYourWrites),
+        Self::Broken(SessionGuarantee::MonotonicReads),
+        Self::Broken(SessionGuarantee::MonotonicWrites),
+        Self::Broken(SessionGuarantee::WritesFollowReads),
+        Self::LostWrite,
+        Self::SplitBrain,
+        Self::Unavailable,
+    ];
+
+    /// In a few words.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::StaleRead => "stale read",
+            Self::Broken(SessionGuarantee::ReadYourWrites) => "read your writes broken",
+            Self::Broken(SessionGuarantee::MonotonicReads) => "monotonic reads broken",
+            Self::Broken(SessionGuarantee::MonotonicWrites) => "monotonic writes broken",
+            Self::Broken(SessionGuarantee::WritesFollowReads) => "writes follow reads broken",
+            Self::LostWrite => "write lost",
+            Self::SplitBrain => "split brain",
+            Self::Unavailable => "unavailable",
+        }
+    }
+}
