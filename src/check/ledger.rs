@@ -25,6 +25,5 @@ mod write_record;
 
 pub use key_history::Atomicity;
 pub use losses::Loss;
-pub use staleness::Staleness;
 pub use state::{FinishedOperation, Ledger, ReadRecord, Tally};
 pub use write_record::WriteRecord;

@@ -1,6 +1,6 @@
-//! Verdicts, and the reasons why an acknowledged write can be lost (SEMANTICS §1).
+//! Verdicts, staleness, and the reasons why an acknowledged write can be lost (SEMANTICS §1).
 
-use crate::base::RunPosition;
+use crate::base::{RunPosition, SimTime, WriteId};
 
 /// A verdict and its evidence.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -43,6 +43,17 @@ impl Verdict {
     pub fn from_evidence(text: Option<String>, at: RunPosition) -> Self {
         text.map_or(Self::Holds, |text| Self::Violated(vec![Evidence { at, text }]))
     }
+}
+
+/// How far behind a value is (SEMANTICS §1).
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Staleness {
+    /// Steps of acknowledged writes that are newer; concurrent ones count as one step.
+    pub versions: u64,
+    /// When the first newer write was acknowledged.
+    pub since: SimTime,
+    /// The newer writes, by order of acknowledgement; the initial value comes first.
+    pub missing: Vec<WriteId>,
 }
 
 /// Why a write is lost although no replica saw a later write on top of it.

@@ -4,21 +4,11 @@ use std::{cell::LazyCell, sync::Arc};
 
 use super::{key_history::KeyHistory, write_record::WriteRecord};
 use crate::{
-    base::{RunPosition, SimTime, WriteId},
+    base::{RunPosition, SimTime},
+    check::Staleness,
     data::{KeyState, Version},
     sim::Simulation,
 };
-
-/// How far behind a value is (SEMANTICS §1).
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Staleness {
-    /// Steps of acknowledged writes that are newer; concurrent ones count as one step.
-    pub versions: u64,
-    /// When the first newer write was acknowledged.
-    pub since: SimTime,
-    /// The newer writes, by order of acknowledgement; the initial value comes first.
-    pub missing: Vec<WriteId>,
-}
 
 impl KeyHistory {
     /// As [`Self::staleness`]. Most reads of a key return the same state, so this remembers one that is fresh.
