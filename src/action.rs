@@ -29,8 +29,8 @@ pub use crate::protocol::{
 pub use client::{ClientChange, ClientPolicy, GuaranteeFallback, RoutingPolicy, SessionMechanism};
 pub use client_spec::ClientSpec;
 pub use command::{
-    CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault, WorkloadSwitch,
-    WritePrecondition,
+    CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault, SharedOperation,
+    WorkloadSwitch, WritePrecondition,
 };
 pub use condition::{
     Condition, CountRange, ExpectedOutcome, HistoryModel, OperationCondition, ReadCondition,

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use crate::{
-    action::{ClientPolicy, SessionGuarantee, SessionMechanism},
+    action::{CausalContext, ClientPolicy, SessionGuarantee, SessionMechanism},
     base::{KeyId, WriteId},
     data::{CausalDependencies, ConflictResolution, KeyState, Timestamp, Version, VersionVector},
 };
@@ -27,6 +27,8 @@ struct KeyHistory {
     /// done neither.
     #[expect(clippy::option_option, reason = "having found nothing is not having looked")]
     last_version: Option<Option<WriteId>>,
+    /// The result of its last read, if that was one version and the token has it.
+    last_read: Option<WriteId>,
 }
 
 /// The versions of a key that the client has read or written, and that its next read must reflect. A read takes a copy at
@@ -59,6 +61,16 @@ fn remember(known: &mut Arc<Vec<Arc<Version>>>, version: &Arc<Version>, conflict
     known.push(version);
 }
 
+impl KeyHistory {
+    #[inline(never)]
+    fn add_read(&mut self, held: &KeyState, conflicts: ConflictResolution) {
+        for version in held.versions() {
+            remember(&mut self.token.seen, version, conflicts);
+        }
+        self.context.join(&held.history());
+    }
+}
+
 impl Session {
     fn index_of(&self, key: KeyId) -> Result<usize, usize> {
         match self.memory.get(key.index()) {
@@ -72,6 +84,7 @@ impl Session {
         self.index_of(key).ok().map(|index| &self.memory[index].1)
     }
 
+    #[inline]
     fn history_mut(&mut self, key: KeyId) -> &mut KeyHistory {
         let index = self.index_of(key).unwrap_or_else(|index| {
             self.memory.insert(index, (key, KeyHistory::default()));
@@ -100,26 +113,26 @@ impl Session {
         self.history(key).map_or(&EMPTY_VECTOR, |memory| &memory.context)
     }
 
+    /// The versions that a write says it was made on top of.
+    pub fn context_for<'a>(&'a self, key: KeyId, context: &'a CausalContext) -> &'a VersionVector {
+        if let CausalContext::Vector(answer) = context { answer } else { self.context(key) }
+    }
+
     pub fn record_write(&mut self, version: &Arc<Version>, conflicts: ConflictResolution) {
         let memory = self.history_mut(version.key);
         memory.last_version = Some(Some(version.id));
         remember(&mut memory.token.written, version, conflicts);
     }
 
+    #[inline]
     pub fn record_read(&mut self, key: KeyId, held: &KeyState, conflicts: ConflictResolution) {
         let memory = self.history_mut(key);
         memory.last_version = Some(held.newest());
         // Most reads return the same version as the last one.
-        if let (KeyState::One(version), [seen]) = (held, &memory.token.seen[..])
-            && Arc::ptr_eq(version, seen)
-            && !conflicts.keeps_siblings()
-        {
-            return;
+        let write = held.single_write();
+        if std::mem::replace(&mut memory.last_read, write) != write || write.is_none() {
+            memory.add_read(held, conflicts);
         }
-        for version in held.versions() {
-            remember(&mut memory.token.seen, version, conflicts);
-        }
-        memory.context.join(&held.history());
     }
 
     /// The version of `key` that it read or wrote last; within, `None` where it found nothing. `None` where it
@@ -165,7 +178,7 @@ impl Session {
     /// Forgets the versions that reads must reflect, but not the contexts, which belong to the client.
     pub fn clear_tokens(&mut self) {
         for (_, memory) in &mut self.memory {
-            memory.token = SessionToken::default();
+            (memory.token, memory.last_read) = (SessionToken::default(), None);
         }
     }
 

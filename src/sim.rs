@@ -29,6 +29,7 @@ mod node_fault;
 mod protocol;
 mod queue;
 mod routing;
+mod shortcuts;
 mod simulation;
 mod view;
 

@@ -26,17 +26,19 @@ impl<T> OperationTable<T> {
         }
     }
 
+    #[inline]
     pub fn get(&self, op: OperationId) -> Option<&T> {
         self.find(op).ok().map(|index| &self.0[index].1)
     }
 
+    #[inline]
     pub fn get_mut(&mut self, op: OperationId) -> Option<&mut T> {
         self.find(op).ok().map(|index| &mut self.0[index].1)
     }
 
     #[inline]
     pub fn contains(&self, op: OperationId) -> bool {
-        self.find(op).is_ok()
+        !self.0.is_empty() && self.find(op).is_ok()
     }
 
     #[inline]
@@ -69,8 +71,13 @@ impl<T> OperationTable<T> {
         match self.0.back() {
             Some((last, _)) if *last < op => Err(self.0.len()),
             Some((last, _)) if *last == op => Ok(self.0.len() - 1),
-            Some(_) => self.0.binary_search_by_key(&op, |(op, _)| *op),
+            Some(_) => self.search(op),
             None => Err(0),
         }
+    }
+
+    #[inline(never)]
+    fn search(&self, op: OperationId) -> Result<usize, usize> {
+        self.0.binary_search_by_key(&op, |(op, _)| *op)
     }
 }

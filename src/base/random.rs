@@ -11,7 +11,7 @@ use std::convert::Infallible;
 
 use rand::{Rng as _, rand_core::TryRng};
 
-use super::Probability;
+use super::{Probability, SimDuration};
 
 /// The number that determines a whole run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -113,6 +113,12 @@ impl RandomStream {
     #[expect(clippy::cast_precision_loss, reason = "53 bits fit an f64 exactly")]
     pub fn unit(&mut self) -> f64 {
         ((self.bits() >> 11) as f64 + 0.5) * (1.0 / 9_007_199_254_740_992.0)
+    }
+
+    /// Exponentially distributed. The logarithm comes from `libm`, so that every platform draws the same bits.
+    #[inline]
+    pub fn exponential(&mut self, mean: SimDuration) -> SimDuration {
+        SimDuration::from_nanos_f64(-mean.as_nanos_f64() * libm::log(self.unit()))
     }
 
     /// Uniform in `0..bound`; 0 if `bound` is 0.

@@ -52,7 +52,8 @@ impl SimDuration {
     /// Converts a sample of a distribution, clamped to between 0 and about 292 years.
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "clamped to 0..2^63")]
     pub fn from_nanos_f64(nanos: f64) -> Self {
-        Self(nanos.clamp(0.0, 9.2e18) as u64)
+        // The processor converts to a signed number in one step.
+        Self(nanos.clamp(0.0, 9.2e18) as i64 as u64)
     }
 
     /// This span times `percent` / 100, saturating.

@@ -20,14 +20,21 @@ pub(super) const MAX_SIDES: usize = 32;
 pub(super) const MAX_NAMES: usize = 3;
 
 /// The index in `sides` of the side that `node` is on, added if it is new. `None` without a partition.
+#[inline]
 pub(super) fn side_index(
     node: NodeId,
     sides: &mut Vec<SideAvailability>,
     simulation: &Simulation,
 ) -> Option<usize> {
-    if simulation.partitions().active().is_empty() {
-        return None;
-    }
+    if simulation.partitions().active().is_empty() { None } else { find_or_add_side(node, sides, simulation) }
+}
+
+#[inline(never)]
+fn find_or_add_side(
+    node: NodeId,
+    sides: &mut Vec<SideAvailability>,
+    simulation: &Simulation,
+) -> Option<usize> {
     let current = simulation.partitions().sides();
     let own_side = current.iter().find(|side| side.contains(&node)).filter(|_| current.len() > 1)?;
     if let Some(known) = sides.iter().position(|side| *side.replicas == **own_side) {

@@ -54,13 +54,11 @@ impl ConflictResolution {
     }
 
     /// True if a replica with both versions shows `one`, although `one` was not written on top of `other`.
+    #[inline]
     pub fn prefers(self, one: &Version, other: &Version) -> bool {
         match self {
             Self::LastWriteWins => one.last_write_order(other).is_gt(),
-            Self::Winner => {
-                one.relation(other) == CausalOrder::Concurrent
-                    && RevisionRank::of(one) > RevisionRank::of(other)
-            }
+            Self::Winner => RevisionRank::beats(one, other),
             Self::Siblings | Self::VectorSiblings | Self::LogOrder => false,
         }
     }
@@ -68,6 +66,7 @@ impl ConflictResolution {
     /// True if a replica that comes to reflect `one` thereby reflects `other`. Under last-write-wins a
     /// version can lose to its own ancestor, if a clock is behind. And a replica with a version that beats
     /// `one` need not know `other`.
+    #[inline]
     pub fn covers(self, one: &Version, other: &Version) -> bool {
         !self.prefers(other, one) && one.reflects(other)
     }
@@ -86,6 +85,11 @@ pub(super) struct RevisionRank {
 }
 
 impl RevisionRank {
+    #[inline(never)]
+    fn beats(one: &Version, other: &Version) -> bool {
+        one.relation(other) == CausalOrder::Concurrent && Self::of(one) > Self::of(other)
+    }
+
     pub(super) fn of(version: &Version) -> Self {
         let text = version.value.to_string();
         let revision = text.bytes().fold(0, |hash, byte| crate::base::mix(hash ^ u64::from(byte)));

@@ -77,7 +77,12 @@ impl PartialEq for KeyState {
 
 impl KeyState {
     /// A stable digest: equal exactly if the same versions are held.
+    #[inline]
     pub fn digest(&self) -> u64 {
+        if let Self::One(version) = self { Self::digest_of_write(version.id) } else { self.compute_digest() }
+    }
+
+    fn compute_digest(&self) -> u64 {
         match self {
             Self::Empty => 0,
             Self::One(version) => Self::digest_of_write(version.id),
@@ -91,6 +96,12 @@ impl KeyState {
     /// The digest of a state that holds this write alone.
     pub fn digest_of_write(write: WriteId) -> u64 {
         u64::from(write.0) + 1
+    }
+
+    /// The write, if the state is exactly one version.
+    #[inline]
+    pub fn single_write(&self) -> Option<WriteId> {
+        if let Self::One(version) = self { Some(version.id) } else { None }
     }
 
     pub fn is_empty(&self) -> bool {
@@ -119,6 +130,7 @@ impl KeyState {
     }
 
     /// The shown versions: none, one or several. A counter or a set is one version with its current value.
+    #[inline]
     pub fn versions(&self) -> &[Arc<Version>] {
         match self {
             Self::Empty => &[],
@@ -135,12 +147,17 @@ impl KeyState {
 
     /// True if it contains `write` itself: as one of its versions, or as an update that it has applied.
     pub fn contains(&self, write: &Version) -> bool {
+        if let Self::Crdt(state) = self { state.seen().covers(write.dot) } else { self.contains_id(write.id) }
+    }
+
+    /// True if `write` is one of its versions. A counter or a set has none.
+    #[inline]
+    pub fn contains_id(&self, write: WriteId) -> bool {
         match self {
-            Self::Crdt(state) => state.seen().covers(write.dot),
-            Self::Siblings(siblings) => siblings.set.contains(write.id),
-            Self::VectorSiblings(shared) => shared.set.contains(write.id),
-            Self::One(version) => version.id == write.id,
-            Self::Empty => false,
+            Self::Siblings(siblings) => siblings.set.contains(write),
+            Self::VectorSiblings(shared) => shared.set.contains(write),
+            Self::One(version) => version.id == write,
+            Self::Empty | Self::Crdt(_) => false,
         }
     }
 
@@ -186,8 +203,9 @@ impl KeyState {
         }
     }
 
+    #[inline]
     pub fn newest(&self) -> Option<WriteId> {
-        self.ids().max()
+        self.single_write().or_else(|| self.ids().max())
     }
 
     /// All ancestors of the held versions, and these themselves.
@@ -210,7 +228,15 @@ impl KeyState {
 
     /// True if `write` brings nothing new: it is held, a held version descends from it, or (under
     /// last-write-wins) a held version beats it.
+    #[inline]
     pub fn reflects(&self, write: &Version, conflicts: ConflictResolution) -> bool {
+        let Self::One(held) = self else { return self.reflects_among_several(write, conflicts) };
+        held.id == write.id
+            || held.covers(write)
+            || conflicts.uses_timestamps() && held.last_write_order(write).is_gt()
+    }
+
+    fn reflects_among_several(&self, write: &Version, conflicts: ConflictResolution) -> bool {
         if let Self::Crdt(state) = self {
             // `write` may be the reading of another counter: then everything that it had seen counts.
             return state.seen().covers(write.dot) && state.seen().includes(&write.context);
@@ -232,7 +258,32 @@ impl KeyState {
         matches!(self.clone().merge(other, conflicts), MergeOutcome::Stored { .. })
     }
 
+    #[inline]
     pub fn merge(&mut self, other: &Self, conflicts: ConflictResolution) -> MergeOutcome {
+        let (Self::One(version), Self::One(incoming)) = (&mut *self, other) else {
+            return self.merge_several(other, conflicts);
+        };
+        let (winner, relation) = (version.id, incoming.relation(version));
+        let wins = match conflicts {
+            ConflictResolution::VectorSiblings => return self.merge_sets(other),
+            ConflictResolution::LastWriteWins => incoming.last_write_order(version).is_gt(),
+            _ => relation == CausalOrder::After,
+        };
+        match relation {
+            CausalOrder::Same => MergeOutcome::Unchanged,
+            _ if wins => {
+                *version = Arc::clone(incoming);
+                MergeOutcome::Stored { over: Some((winner, relation)) }
+            }
+            CausalOrder::Before => MergeOutcome::Unchanged,
+            _ if conflicts.keeps_siblings() => self.merge_siblings(other, conflicts),
+            _ => MergeOutcome::Rejected { winner, relation },
+        }
+    }
+
+    /// At least one side is not a single version.
+    #[inline(never)]
+    fn merge_several(&mut self, other: &Self, conflicts: ConflictResolution) -> MergeOutcome {
         match (&*self, other) {
             (_, Self::Empty) => MergeOutcome::Unchanged,
             (Self::Empty, _) => {
@@ -251,20 +302,6 @@ impl KeyState {
             // A key never changes its kind.
             (Self::Crdt(_), _) | (_, Self::Crdt(_)) => MergeOutcome::Unchanged,
             _ if conflicts == ConflictResolution::VectorSiblings => self.merge_sets(other),
-            (Self::One(version), Self::One(incoming)) => {
-                let (winner, relation) = (version.id, incoming.relation(version));
-                let wins = match conflicts {
-                    ConflictResolution::LastWriteWins => incoming.last_write_order(version).is_gt(),
-                    _ => relation == CausalOrder::After,
-                };
-                match relation {
-                    CausalOrder::Same => MergeOutcome::Unchanged,
-                    _ if wins => self.replace(other.clone(), Some((winner, relation))),
-                    CausalOrder::Before => MergeOutcome::Unchanged,
-                    _ if conflicts.keeps_siblings() => self.merge_siblings(other, conflicts),
-                    _ => MergeOutcome::Rejected { winner, relation },
-                }
-            }
             _ if conflicts.keeps_siblings() => self.merge_siblings(other, conflicts),
             _ => {
                 // Last-write-wins meets several versions only after a change of policy.

@@ -55,6 +55,7 @@ impl CausalOrder {
 }
 
 impl Version {
+    #[inline]
     pub fn relation(&self, other: &Self) -> CausalOrder {
         if self.id == other.id {
             CausalOrder::Same
@@ -70,11 +71,16 @@ impl Version {
     /// True if this version was written on top of `other`, as far as the contexts can tell. If they are
     /// truncated, whole clocks are compared (Dynamo), and a descendant can look concurrent (SEMANTICS §5).
     /// Of two writes that made the same revision, the later one stands for both.
+    #[inline]
     pub fn descends_from(&self, other: &Self) -> bool {
         let by_revision = |edits| edits > 0 || self.id > other.id;
-        self.context.covers(other.dot)
-            && (!self.context.is_dated() || self.history().includes(&other.history()))
+        self.context.covers(other.dot) && (!self.context.is_dated() || self.includes_history_of(other))
             || self.revisions.distance_from(&other.revisions).is_some_and(by_revision)
+    }
+
+    #[cold]
+    fn includes_history_of(&self, other: &Self) -> bool {
+        self.history().includes(&other.history())
     }
 
     /// True if the context has the dot of `other`, or the path of revisions has its revision.
@@ -102,20 +108,25 @@ impl Version {
     /// modelled here documents an order for equal stamps: Cosmos DB says that "the system determines the
     /// winner" (and lets a delete win with any stamp, which is not modelled), DynamoDB's global tables say
     /// nothing.
+    #[inline]
     pub fn last_write_order(&self, other: &Self) -> Ordering {
-        self.stamp
-            .cmp(&other.stamp)
-            .then_with(|| self.value.tie_break(&other.value))
-            .then_with(|| (self.dot.node, self.dot.counter).cmp(&(other.dot.node, other.dot.counter)))
+        self.stamp.cmp(&other.stamp).then_with(|| self.order_at_equal_stamps(other))
+    }
+
+    #[cold]
+    fn order_at_equal_stamps(&self, other: &Self) -> Ordering {
+        self.value.tie_break(&other.value).then_with(|| self.dot.cmp(&other.dot))
     }
 
     /// The version as others depend on it: without its own dependencies, so that no chain of versions stays
     /// in memory.
+    #[inline]
     pub fn without_dependencies(self: &Arc<Self>) -> Arc<Self> {
-        if self.dependencies.is_none() {
-            return Arc::clone(self);
-        }
-        let Self { id, key, stamp, dot, .. } = **self;
+        if self.dependencies.is_none() { Arc::clone(self) } else { self.copy_without_dependencies() }
+    }
+
+    fn copy_without_dependencies(&self) -> Arc<Self> {
+        let Self { id, key, stamp, dot, .. } = *self;
         let (value, context, revisions) = (self.value.clone(), self.context.clone(), self.revisions.clone());
         Arc::new(Self { id, key, value, stamp, dot, context, revisions, dependencies: None })
     }

@@ -31,12 +31,23 @@ pub enum LatencyDistribution {
 }
 
 impl LatencyDistribution {
+    #[inline]
     pub fn sample(&self, stream: &mut RandomStream) -> SimDuration {
+        match self {
+            Self::Fixed(span) => *span,
+            Self::Exponential { mean } => stream.exponential(*mean),
+            _ => self.sample_any(stream),
+        }
+    }
+
+    /// As [`Self::sample`], but not inlined.
+    #[inline(never)]
+    pub(super) fn sample_any(&self, stream: &mut RandomStream) -> SimDuration {
         let duration = SimDuration::from_nanos_f64;
         match self {
             Self::Fixed(span) => *span,
             Self::Uniform { min, max } => SimDuration(min.0 + stream.below(max.0 - min.0 + 1)),
-            Self::Exponential { mean } => duration(-mean.as_nanos_f64() * libm::log(stream.unit())),
+            Self::Exponential { mean } => stream.exponential(*mean),
             Self::Normal { mean, deviation } => {
                 duration(mean.as_nanos_f64() + deviation.as_nanos_f64() * standard_normal(stream))
             }

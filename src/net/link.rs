@@ -211,6 +211,7 @@ impl Network {
 
     /// The fate of a message that is sent at `now`: a pure function of the seed, its link and its name. So a
     /// change of one property changes no other draw.
+    #[inline]
     pub fn plan_delivery(
         &mut self,
         seed: Seed,
@@ -221,18 +222,22 @@ impl Network {
     ) -> DeliveryPlan {
         let identity = name.identity(from, to);
         let mut stream = seed.stream(RandomPurpose::MessageFate, identity);
-        let percent = self.latency_percent;
         let profile = self.profile(from, to);
         let lost = stream.hits(profile.loss);
         let is_duplicated = stream.hits(profile.duplicate);
-        let arrives = now + profile.delay.sample(&mut stream).scaled(percent);
+        let arrives = now + profile.delay.sample(&mut stream).scaled(self.latency_percent);
         let duplicate = is_duplicated.then(|| {
             let mut stream = seed.stream(RandomPurpose::DuplicateFate, identity);
-            now + profile.delay.sample(&mut stream).scaled(percent)
+            now + profile.delay.sample_any(&mut stream).scaled(self.latency_percent)
         });
-        if profile.order == DeliveryOrder::Unordered {
-            return DeliveryPlan { arrives, lost, duplicate };
-        }
+        let plan = DeliveryPlan { arrives, lost, duplicate };
+        if profile.order == DeliveryOrder::Unordered { plan } else { self.keep_order((from, to), plan) }
+    }
+
+    /// Delays a message and its copy until the earlier ones on their link have arrived.
+    #[inline(never)]
+    fn keep_order(&mut self, (from, to): (NodeId, NodeId), plan: DeliveryPlan) -> DeliveryPlan {
+        let DeliveryPlan { arrives, lost, duplicate } = plan;
         let previous = self.last_arrival.entry((from, to)).or_default();
         let arrives = arrives.max(*previous);
         let duplicate = duplicate.map(|copy| copy.max(arrives));

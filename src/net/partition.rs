@@ -103,7 +103,11 @@ impl ActivePartitions {
     }
 
     /// As [`Self::first_partition`], and counts a dropped message there.
+    #[inline]
     pub fn drop_message(&mut self, from: NodeId, to: NodeId) -> Option<PartitionId> {
+        if self.active.is_empty() {
+            return None;
+        }
         let id = self.first_partition(from, to)?;
         self.active.iter_mut().find(|partition| partition.id == id)?.dropped += 1;
         Some(id)

@@ -1,10 +1,8 @@
 //! What a replica receives when it acts: its view of the world, and a client's request.
 
-use std::sync::Arc;
-
 use crate::{
     action::{
-        ClusterSettings, ConsistencyLevel, KeyOperation, ReadConsistency, ReplicaWait, RequiredResponses,
+        ClusterSettings, ConsistencyLevel, ReadConsistency, ReplicaWait, RequiredResponses, SharedOperation,
     },
     base::{KeyId, LocalTime, NodeId, OperationId, Seed, SimDuration, WriteId},
     data::{CausalDependencies, VersionVector},
@@ -47,7 +45,7 @@ pub struct ClientRequest {
     /// Seed key of the messages that this request causes.
     pub cause: u64,
     pub key: KeyId,
-    pub action: Arc<KeyOperation>,
+    pub action: SharedOperation,
     /// The level that the client asked for.
     pub level: ConsistencyLevel,
     /// How many replicas must answer, and which of them count.
@@ -70,7 +68,7 @@ pub struct ClientRequest {
 
 impl ClientRequest {
     pub(super) fn is_read(&self) -> bool {
-        *self.action == KeyOperation::Read
+        self.action.is_read()
     }
 }
 

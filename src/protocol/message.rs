@@ -3,7 +3,7 @@
 use std::{ops::Deref, sync::Arc};
 
 use super::{
-    MessageHeader, MessageInfo, MessageKind,
+    MessageContents, MessageHeader, MessageInfo, MessageKind,
     table::{each_protocol, type_in},
 };
 
@@ -38,6 +38,14 @@ macro_rules! protocol_message {
 }
 
 each_protocol!(protocol_message);
+
+impl ProtocolMessage {
+    /// What the message reveals about the sender's data. Replicas that follow a log reveal positions in it instead.
+    #[inline]
+    pub(crate) fn sender_state(&self) -> MessageContents<'_> {
+        if let Self::Leaderless(message) = self { message.sender_state() } else { MessageContents::Nothing }
+    }
+}
 
 /// The heartbeat counters of all nodes, as far as the sender knows them.
 #[derive(Debug, Clone)]

@@ -30,12 +30,6 @@ pub trait MessageInfo {
     fn carries_write(&self, _write: &Version) -> bool {
         false
     }
-
-    /// What the message reveals about the sender's data. Answers refer to the request by its
-    /// [`CorrelationId`].
-    fn sender_state(&self) -> MessageContents<'_> {
-        MessageContents::Nothing
-    }
 }
 
 #[derive(Debug, Clone, Copy)]

@@ -89,10 +89,14 @@ impl<'a> Placement<'a> {
         self.copies == self.nodes
     }
 
+    #[inline]
     pub fn is_owner(self, node: NodeId, key: KeyId) -> bool {
-        let (position, copies, length) = if self.is_fully_replicated() {
-            return true;
-        } else if self.per_zone.is_empty() {
+        self.is_fully_replicated() || self.is_on_ring(node, key)
+    }
+
+    /// True if `node` is among the first replicas from the position of `key` on its ring.
+    fn is_on_ring(self, node: NodeId, key: KeyId) -> bool {
+        let (position, copies, length) = if self.per_zone.is_empty() {
             (node.0, self.copies, self.nodes)
         } else if let Some((zone, position)) = self.topology.positions[node.index()] {
             let length = self.topology.members(zone).len();
@@ -101,6 +105,16 @@ impl<'a> Placement<'a> {
             return false;
         };
         (position + length - ring_start(key, copies, length)) % length < copies
+    }
+
+    /// Replaces the contents of `list` by the [`owners`] of `key`.
+    pub(crate) fn list_owners(self, key: KeyId, list: &mut Vec<NodeId>) {
+        list.clear();
+        if self.is_fully_replicated() && self.per_zone.is_empty() {
+            list.extend((0..self.nodes).map(NodeId));
+        } else {
+            list.extend(owners(self, key));
+        }
     }
 
     /// For each zone that holds copies: the size of a majority of them.

@@ -50,6 +50,7 @@ each_protocol!(protocol_state);
 
 impl ProtocolState {
     /// An idle replica under another protocol.
+    #[inline]
     pub(super) fn leaderless(&self) -> &LeaderlessReplica {
         static IDLE: LazyLock<LeaderlessReplica> = LazyLock::new(LeaderlessReplica::default);
         if let Self::Leaderless(replica) = self { replica } else { &IDLE }

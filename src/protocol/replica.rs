@@ -4,8 +4,11 @@ use std::sync::Arc;
 
 use crate::{
     action::ClusterSettings,
-    base::{KeyId, LocalTime, NodeId, OperationId, Seed},
-    data::{ClockKind, ConflictResolution, KeyState, Timestamp, TimestampGenerator, Version},
+    base::{KeyId, LocalTime, NodeId, OperationId, Seed, WriteId},
+    data::{
+        ClockKind, ConflictResolution, KeyState, MergeOutcome, RevisionPath, Timestamp, TimestampGenerator,
+        Value, Version, VersionVector,
+    },
 };
 
 use super::{
@@ -175,9 +178,30 @@ impl Replica {
         self.protocol.member()
     }
 
-    /// True if the replica ignores this message. A logical clock takes note of every message.
-    pub fn ignores(&self, body: &ProtocolMessage, clocks: ClockKind) -> bool {
-        clocks == ClockKind::Physical && self.protocol.as_protocol().ignores(body)
+    /// Merges data whose dependencies have come into the store.
+    #[inline]
+    pub(crate) fn merge(
+        &mut self,
+        key: KeyId,
+        held: &KeyState,
+        conflicts: ConflictResolution,
+    ) -> MergeOutcome {
+        self.store.merge(key, held, conflicts)
+    }
+
+    /// The version of a client's write under last-write-wins and physical clocks, in a cluster of `nodes`.
+    #[inline]
+    pub(crate) fn next_plain_version(
+        &mut self,
+        (id, key, value): (WriteId, KeyId, Value),
+        seen: Option<&VersionVector>,
+        clock: LocalTime,
+        nodes: u16,
+    ) -> Version {
+        let stamp = self.clock.stamp_write(ClockKind::Physical, clock);
+        let dot = self.store.next_dot((self.id, nodes), key);
+        let context = self.held(key).context_for_write(dot, seen, ConflictResolution::LastWriteWins);
+        Version { id, key, value, stamp, dot, context, revisions: RevisionPath::NONE, dependencies: None }
     }
 
     /// Advances the clock to the stamp on a message or a request.
@@ -185,9 +209,9 @@ impl Replica {
         self.clock.on_receive(inputs.settings.clocks, heard, inputs.clock);
     }
 
-    /// The stamp for a message that the replica sends. `physical` is its own wall clock.
-    pub fn stamp_message(&mut self, clocks: ClockKind, physical: LocalTime) -> Timestamp {
-        self.clock.tick(clocks, physical)
+    /// Advances the clock for a message that the replica sends. `physical` is its own wall clock.
+    pub fn stamp_message(&mut self, clocks: ClockKind, physical: LocalTime) {
+        self.clock.tick(clocks, physical);
     }
 
     pub fn last_timestamp(&self) -> Timestamp {

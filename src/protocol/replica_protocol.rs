@@ -123,11 +123,6 @@ pub(super) trait ReplicaProtocol {
     /// Ignores messages of other protocols.
     fn on_message(&mut self, from: NodeId, body: &ProtocolMessage, ctx: &mut ReplicaContext);
 
-    /// True if the replica would neither change nor answer on this message.
-    fn ignores(&self, _: &ProtocolMessage) -> bool {
-        false
-    }
-
     fn on_timer(&mut self, timer: Timer, ctx: &mut ReplicaContext);
 
     /// Ignores commands that mean nothing under this protocol.

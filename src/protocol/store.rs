@@ -52,11 +52,17 @@ impl Store {
 
     fn slot(&mut self, key: KeyId) -> &mut KeySlot {
         if self.slots.len() <= key.index() {
-            self.slots.resize_with(key.index() + 1, KeySlot::default);
+            self.add_slots(key);
         }
         &mut self.slots[key.index()]
     }
 
+    #[cold]
+    fn add_slots(&mut self, last: KeyId) {
+        self.slots.resize_with(last.index() + 1, KeySlot::default);
+    }
+
+    #[inline]
     pub(super) fn merge(&mut self, key: KeyId, held: &KeyState, rule: ConflictResolution) -> MergeOutcome {
         let slot = self.slot(key);
         let before = slot.held.digest();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::{
     action::{
         ClientPolicy, ClusterSettings, ConsistencyLevel, KeyOperation, ReplicaWait, SessionGuarantee,
-        SessionMechanism,
+        SessionMechanism, SharedOperation,
     },
     base::{ClientId, KeyId, NodeId, SimDuration},
     data::{CausalDependencies, Version},
@@ -38,7 +38,7 @@ pub(super) struct OpenOperation {
     pub(super) key: KeyId,
     pub(super) level: ConsistencyLevel,
     pub(super) required: u16,
-    pub(super) action: Arc<KeyOperation>,
+    pub(super) action: SharedOperation,
     /// Identifies its messages for their random draws, apart from the attempt.
     pub(super) seed_key: u64,
     /// The versions that the answer of a read must reflect, if its client's guarantees are checked.

@@ -2,12 +2,10 @@
 //!
 //! A client stands beside its coordinator: its requests and answers take no time and cross no partition.
 
-use std::sync::Arc;
-
 use crate::{
     action::{
         CausalContext, ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, RequiredResponses,
-        RoutingPolicy,
+        RoutingPolicy, SharedOperation,
     },
     base::{ClientId, KeyId, NodeId, OperationId, RandomPurpose, RandomStream, SimDuration, SimTime},
     data::{CrdtUpdate, Value, ValueKind, VersionVector},
@@ -72,16 +70,33 @@ impl Simulation {
     }
 
     /// `seed_key` identifies the operation for its random draws.
-    pub(super) fn submit(&mut self, request: &ClientOperation, seed_key: u64) {
-        let &ClientOperation { client, key, wait, .. } = request;
+    pub(super) fn submit(&mut self, request: ClientOperation, seed_key: u64) {
+        let ClientOperation { client, key, wait, .. } = request;
         let op = self.next_op;
         self.next_op.0 = self.next_op.0.wrapping_add(1);
         let node = request.node.unwrap_or_else(|| self.route(client));
+        let level = request
+            .level
+            .unwrap_or_else(|| self.clients[client.index()].level(&request.action, &self.settings));
+        let block_for = self.block_for(level, node);
+        let required = match self.settings.leaderless() {
+            Some(_) => block_for.count,
+            None => self.settings.protocol.required(block_for.count, &request, node),
+        };
+        let action = SharedOperation::from(request.action);
+        self.record_with(|| EventKind::Asked {
+            op,
+            client,
+            node,
+            key,
+            level,
+            required,
+            action: action.clone(),
+        });
+        if wait.is_none() && self.answer_at_once((op, seed_key), (client, node, key), &action, block_for) {
+            return;
+        }
         let state = &self.clients[client.index()];
-        let level = request.level.unwrap_or_else(|| state.level(&request.action, &self.settings));
-        let required = self.settings.protocol.required(self.block_for(level, node).count, request, node);
-        let is_read = matches!(request.action, KeyOperation::Read);
-        let action = if is_read { Arc::clone(&self.read_action) } else { Arc::new(request.action.clone()) };
         let open = OpenOperation {
             client,
             node,
@@ -91,7 +106,7 @@ impl Simulation {
             seed_key,
             token: state.read_token(&action, key),
             dependencies: state.write_dependencies(&action),
-            action: Arc::clone(&action),
+            action,
             tried: Vec::new(),
             attempts: 0,
             wait,
@@ -101,7 +116,6 @@ impl Simulation {
         let timeout = state.timeout.unwrap_or(self.settings.timeout);
         let deadline = self.now + timeout + wait.map_or(SimDuration::ZERO, |wait| wait.timeout);
         let has_deadline = open.has_deadline();
-        self.record(EventKind::Asked { op, client, node, key, level, required, action });
         self.open.insert(op, open);
         self.send_to_coordinator(op);
         if has_deadline && self.open.contains(op) {
@@ -134,7 +148,7 @@ impl Simulation {
         let cause = open.seed_key ^ (u64::from(open.attempts) << 56);
         open.attempts = open.attempts.saturating_add(1);
         let OpenOperation { client, key, level, required, wait, .. } = *open;
-        let (action, dependencies) = (Arc::clone(&open.action), open.dependencies.clone());
+        let (action, dependencies) = (open.action.clone(), open.dependencies.clone());
         let freshness = level.freshness();
         let mut block_for = self.block_for(level, node);
         if !self.settings.protocol.has_no_leader() {
@@ -142,8 +156,7 @@ impl Simulation {
         }
         let ClientState { timeout, session, .. } = &self.clients[client.index()];
         let context = match &*action {
-            KeyOperation::Write { context: CausalContext::Vector(answer), .. } => answer.clone(),
-            KeyOperation::Write { .. } => session.context(key).clone(),
+            KeyOperation::Write { context, .. } => session.context_for(key, context).clone(),
             KeyOperation::Read if freshness.is_some() => session.minimum(key),
             KeyOperation::Read | KeyOperation::Update(_) => VersionVector::EMPTY,
         };
@@ -236,14 +249,12 @@ impl Simulation {
 
     fn schedule_workload(&mut self) {
         let Some(spec) = &self.scenario.workload else { return };
-        let mut stream = self.workload_stream();
-        let gap = SimDuration::from_nanos_f64(-spec.mean_interval.as_nanos_f64() * libm::log(stream.unit()));
-        let at = self.now + gap;
+        let at = self.now + self.workload_stream().exponential(spec.mean_interval);
         let is_done = spec.max_operations.is_some_and(|max| self.workload.submitted >= max);
         if is_done || spec.stop_at.is_some_and(|stop| at > stop) {
             self.workload.running = false;
         } else {
-            self.queue.push(at, ScheduledEvent::WorkloadOperation { era: self.workload.era });
+            self.queue.push_with(at, || ScheduledEvent::WorkloadOperation { era: self.workload.era });
         }
     }
 
@@ -265,7 +276,7 @@ impl Simulation {
         let node = NodeId::at(stream.index(self.nodes.len()));
         // The next client replaces one that has left.
         let count = self.scenario.clients.len();
-        let mut clients = (drawn..drawn + count).map(|index| ClientId::at(index % count));
+        let mut clients = (drawn..count).chain(0..drawn).map(ClientId::at);
         let Some(client) = clients.find(|client| self.has_client(*client)) else {
             return self.schedule_workload();
         };
@@ -275,7 +286,7 @@ impl Simulation {
         let key = pick_key(spec, &mut stream);
         let action = if reads { KeyOperation::Read } else { self.workload_operation(key) };
         let request = ClientOperation { client, node, key, action, level: None, wait: None };
-        self.submit(&request, self.workload.submitted);
+        self.submit(request, self.workload.submitted);
         self.schedule_workload();
     }
 

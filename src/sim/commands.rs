@@ -169,7 +169,7 @@ impl Simulation {
         match command {
             Command::Submit(request) => {
                 let seed_key = self.clients[request.client.index()].next_seed_key(request.client);
-                self.submit(request, seed_key);
+                self.submit(request.clone(), seed_key);
             }
             Command::AddKey(name) => {
                 Arc::make_mut(&mut self.keys).push(Arc::clone(name));

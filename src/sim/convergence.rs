@@ -16,6 +16,9 @@ pub enum ConvergenceBlocker {
     Clients,
 }
 
+/// A queue up to this size is searched for the carriers of a write; a longer one has an index.
+const MAX_SEARCHED: usize = if cfg!(test) { 4 } else { 256 };
+
 impl Simulation {
     /// The first obstacle: a partition, a replica that is down, or clients at work.
     pub fn convergence_blocker(&self) -> Option<ConvergenceBlocker> {
@@ -69,22 +72,33 @@ impl Simulation {
         self.carriers(write).any(|message| message.body.carries_write(write) && self.may_change_data(message))
     }
 
-    pub(super) fn schedule_arrival(&mut self, arrives: SimTime, message: NetworkMessage) {
-        let slot = self.queue.push(arrives, ScheduledEvent::Arrival(message));
-        if self.message_index.is_built()
-            && let Some(message) = self.queue.get(slot).and_then(message_of)
-        {
+    #[inline]
+    pub(super) fn schedule_arrival(&mut self, arrives: SimTime, message: impl FnOnce() -> NetworkMessage) {
+        let slot = self.queue.push_with(arrives, || ScheduledEvent::Arrival(message()));
+        if self.message_index.is_built() {
+            self.index_message(slot);
+        }
+    }
+
+    #[inline(never)]
+    fn index_message(&mut self, slot: u32) {
+        if let Some(message) = self.queue.get(slot).and_then(message_of) {
             self.message_index.add((slot, message), messages_by_slot(&self.queue));
         }
     }
 
     /// Messages on their way that may carry `write`, and some others; without those that the user holds back.
     pub(crate) fn carriers(&self, write: &Version) -> impl Iterator<Item = &NetworkMessage> {
-        let places = self.message_index.of(write.id, || messages_by_slot(&self.queue));
-        places.filter_map(|place| {
+        let all = || messages_by_slot(&self.queue);
+        let is_short = self.queue.slot_count() <= MAX_SEARCHED;
+        let places = (!is_short).then(|| self.message_index.of(write.id, all)).into_iter().flatten();
+        let indexed = places.filter_map(|place| {
             let message = self.queue.get(place.slot).and_then(message_of)?;
             (message.id == place.message).then_some(message)
-        })
+        });
+        let may_carry = |message: &&NetworkMessage| message.label.carries >= Some(write.id);
+        let searched = is_short.then(|| all().map(|(_, message)| message).filter(may_carry));
+        searched.into_iter().flatten().chain(indexed)
     }
 
     /// Messages that will arrive or be dropped, without those that the user holds back.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::{
-    action::{Command, ConsistencyLevel, KeyOperation, MessageFault, NodeFault, SessionGuarantee},
+    action::{Command, ConsistencyLevel, MessageFault, NodeFault, SessionGuarantee, SharedOperation},
     base::{ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, RunPosition, SimTime, WriteId},
     data::{CausalOrder, Version},
     protocol::{
@@ -28,7 +28,7 @@ pub enum EventKind {
         key: KeyId,
         level: ConsistencyLevel,
         required: u16,
-        action: Arc<KeyOperation>,
+        action: SharedOperation,
     },
     /// The coordinator gave a write its version.
     Accepted { op: OperationId, node: NodeId, version: Arc<Version> },

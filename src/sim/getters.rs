@@ -23,8 +23,9 @@ impl Simulation {
         crate::protocol::owners(self.placement(), key)
     }
 
+    #[inline]
     pub fn is_owner(&self, node: NodeId, key: KeyId) -> bool {
-        self.placement().is_owner(node, key)
+        usize::from(self.settings.copies) == self.nodes.len() || self.placement().is_owner(node, key)
     }
 
     /// For each ring, all replicas in the order of preference for `key`, and whether each holds it; empty if

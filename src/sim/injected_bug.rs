@@ -46,6 +46,8 @@ pub(crate) enum InjectedBug {
     KeepsOldData,
     /// A primary does not notice that it is isolated.
     NeverStepsDown,
+    /// No bug. Like every other, it makes the simulation take no shortcuts.
+    NoShortcuts,
 }
 
 impl Simulation {

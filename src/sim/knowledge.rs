@@ -86,7 +86,7 @@ impl Simulation {
     pub(super) fn record_knowledge(&mut self, message: &NetworkMessage) {
         if self.tracks_knowledge {
             let node = &mut self.nodes[message.to.index()];
-            node.knowledge.on_message(message.from, self.now, &message.body, &node.replica);
+            node.knowledge.on_message(message.from, self.now, message.body.sender_state(), &node.replica);
         }
     }
 

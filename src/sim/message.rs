@@ -87,13 +87,20 @@ impl PeerKnowledge {
     }
 
     /// True for the first report of a key.
+    #[inline]
     fn record_state(&mut self, key: KeyId, at: SimTime, held: &KeyState) -> bool {
-        if key.index() >= MAX_TRACKED_KEYS {
-            return false;
+        match self.last_states.get_mut(key.index()) {
+            Some(Some(last)) => {
+                *last = (at, held.clone());
+                false
+            }
+            _ => key.index() < MAX_TRACKED_KEYS && self.record_first_state(key, at, held),
         }
-        if self.last_states.len() <= key.index() {
-            self.last_states.resize(key.index() + 1, None);
-        }
+    }
+
+    #[cold]
+    fn record_first_state(&mut self, key: KeyId, at: SimTime, held: &KeyState) -> bool {
+        self.last_states.resize(self.last_states.len().max(key.index() + 1), None);
         self.last_states[key.index()].replace((at, held.clone())).is_none()
     }
 }
@@ -134,11 +141,12 @@ impl ReplicaKnowledge {
         }
     }
 
+    #[inline]
     pub(super) fn on_message(
         &mut self,
         from: NodeId,
         at: SimTime,
-        body: &ProtocolMessage,
+        contents: MessageContents<'_>,
         receiver: &Replica,
     ) {
         if self.peers.len() <= from.index() {
@@ -149,7 +157,7 @@ impl ReplicaKnowledge {
         peer.last_heard = at;
         let request =
             |id| self.requests.iter().rev().find(|(known, _)| *known == id).map(|(_, request)| request);
-        let reported = match body.sender_state() {
+        let reported = match contents {
             MessageContents::Nothing => None,
             MessageContents::OneKey(key, held) => Some((key, held)),
             MessageContents::ManyKeys(contents) => {

@@ -10,7 +10,7 @@ use super::{
 use crate::{
     action::MessageFault,
     base::{MessageId, NodeId, SimDuration, SimTime},
-    net::{DeliveryOrder, MessageSeedKey},
+    net::{DeliveryOrder, DeliveryPlan, MessageSeedKey},
     protocol::{MessageHeader, ProtocolMessage},
 };
 
@@ -20,51 +20,74 @@ const MAX_INBOX: usize = 4_096;
 impl Simulation {
     /// Sends a replica's message. `cause` identifies the event that made the replica send it.
     pub(super) fn send(&mut self, (from, to): (NodeId, NodeId), body: ProtocolMessage, cause: u64) {
-        let physical = self.clock(from);
-        let sender = &mut self.nodes[from.index()];
-        let stamp = sender.replica.stamp_message(self.settings.clocks, physical);
         let MessageHeader { kind, channel, attempt, own_cause, carries, op, asks } = body.header();
         if let Some(question) = asks.filter(|_| self.tracks_knowledge) {
-            sender.knowledge.record_request(question);
+            self.nodes[from.index()].knowledge.record_request(question);
         }
-        let cause = own_cause.unwrap_or(cause);
-        let name = MessageSeedKey { kind: kind as u64, cause, attempt: u64::from(attempt) };
-        let plan = match channel {
+        let physical = self.clock(from);
+        self.nodes[from.index()].replica.stamp_message(self.settings.clocks, physical);
+        let seed_key = (own_cause.unwrap_or(cause), attempt);
+        self.transmit((from, to, channel), MessageSummary { kind, carries, op }, seed_key, || body);
+    }
+
+    /// Draws the fate of a message, and puts it on its way with the sender's last timestamp.
+    #[inline]
+    pub(super) fn transmit(
+        &mut self,
+        (from, to, channel): (NodeId, NodeId, Option<u8>),
+        label: MessageSummary,
+        (cause, attempt): (u64, u32),
+        body: impl FnOnce() -> ProtocolMessage,
+    ) {
+        let name = MessageSeedKey { kind: label.kind as u64, cause, attempt: u64::from(attempt) };
+        let DeliveryPlan { arrives, lost, duplicate } = match channel {
             Some(channel) => {
                 self.network.plan_stream_delivery(self.seed, (from, to, channel), name, self.now)
             }
             None => self.network.plan_delivery(self.seed, from, to, name, self.now),
         };
-        let (id, sent, lost) = (self.next_message, self.now, plan.lost);
-        let label = MessageSummary { kind, carries, op };
-        let message = NetworkMessage { id, from, to, sent, lost, cause, stamp, label, body };
-        if let Some(copy) = plan.duplicate {
-            self.send_duplicate(&message, (copy, false));
+        let (sent, stamp) = (self.now, self.nodes[from.index()].replica.last_timestamp());
+        let message =
+            move |id| NetworkMessage { id, from, to, sent, lost, cause, stamp, label, body: body() };
+        if let Some(copy) = duplicate {
+            return self.dispatch_twice(message(self.next_message), [copy, arrives]);
         }
-        self.dispatch(message, plan.arrives);
+        let id = self.announce((from, to), label, arrives);
+        self.schedule_arrival(arrives, || message(id));
     }
 
     #[cold]
-    fn send_duplicate(&mut self, message: &NetworkMessage, (arrives, lost): (SimTime, bool)) {
-        self.dispatch(NetworkMessage { lost, ..message.clone() }, arrives);
+    fn dispatch_twice(&mut self, message: NetworkMessage, [copy, original]: [SimTime; 2]) {
+        self.dispatch(NetworkMessage { lost: false, ..message.clone() }, copy);
+        self.dispatch(message, original);
     }
 
-    /// Gives a message the next id and schedules its arrival.
+    /// Sends a message again, under the next id.
+    pub(super) fn dispatch(&mut self, message: NetworkMessage, arrives: SimTime) {
+        let (id, sent) = (self.announce((message.from, message.to), message.label, arrives), self.now);
+        self.schedule_arrival(arrives, || NetworkMessage { id, sent, ..message });
+    }
+
+    /// Records that a message is sent, and returns its id.
     #[inline]
-    pub(super) fn dispatch(&mut self, mut message: NetworkMessage, arrives: SimTime) {
-        (message.id, message.sent) = (self.next_message, self.now);
-        self.next_message.0 = self.next_message.0.wrapping_add(1);
-        let NetworkMessage { id, from, to, label: MessageSummary { kind, carries, op }, .. } = message;
-        self.record(EventKind::Sent { message: id, from, to, kind, carries, arrives, op });
+    fn announce(
+        &mut self,
+        (from, to): (NodeId, NodeId),
+        label: MessageSummary,
+        arrives: SimTime,
+    ) -> MessageId {
+        let (message, MessageSummary { kind, carries, op }) = (self.next_message, label);
+        self.next_message.0 = message.0.wrapping_add(1);
         self.in_flight += 1;
-        self.schedule_arrival(arrives, message);
+        self.record_with(|| EventKind::Sent { message, from, to, kind, carries, arrives, op });
+        message
     }
 
     pub(super) fn on_arrival(&mut self, message: &NetworkMessage) {
         if !self.stalled_connections.is_empty()
             && let Some(next) = self.retry_time(message)
         {
-            return self.schedule_arrival(next, message.clone());
+            return self.schedule_arrival(next, || message.clone());
         }
         self.in_flight -= 1;
         let target = &mut self.nodes[message.to.index()];
@@ -98,17 +121,23 @@ impl Simulation {
         self.record(EventKind::Dropped { message: id, from, to, kind, carries, reason });
     }
 
+    #[inline]
     pub(super) fn deliver(&mut self, message: &NetworkMessage) {
         let &NetworkMessage { id, from, to, label: MessageSummary { kind, carries, op }, .. } = message;
-        self.record(EventKind::Delivered { message: id, from, to, kind, carries, op });
+        self.record_with(|| EventKind::Delivered { message: id, from, to, kind, carries, op });
         self.record_knowledge(message);
         #[cfg(test)]
         if self.deliver_with_bug(message) {
             return;
         }
-        if self.nodes[to.index()].replica.ignores(&message.body, self.settings.clocks) {
-            return;
+        if !self.handle_at_once(message) {
+            self.hand_to_replica(message);
         }
+    }
+
+    #[inline(never)]
+    fn hand_to_replica(&mut self, message: &NetworkMessage) {
+        let &NetworkMessage { from, to, .. } = message;
         self.run_replica(to, message.cause, |replica, inputs, out| {
             replica.observe_timestamp(message.stamp, inputs);
             replica.handle_message(from, &message.body, inputs, out);
@@ -160,7 +189,7 @@ impl Simulation {
         let Some((mut message, due, held)) = self.take(id) else { return };
         let (now, ends) = (self.now, (message.from, message.to));
         if fault == MessageFault::Duplicate {
-            self.send_duplicate(&message, (due.max(now), message.lost));
+            self.dispatch(message.clone(), due.max(now));
         }
         let arrives = match fault {
             MessageFault::Deliver => Some(now),
@@ -173,7 +202,7 @@ impl Simulation {
             MessageFault::Hold => None,
         };
         match arrives {
-            Some(at) => self.schedule_arrival(at, message),
+            Some(at) => self.schedule_arrival(at, || message),
             None => self.held_messages.push(HeldMessage { since: held.unwrap_or(now), due, message }),
         }
         self.record(EventKind::MessageFault { message: id, from: ends.0, to: ends.1, fault });

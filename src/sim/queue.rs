@@ -1,182 +1,238 @@
-//! The event queue: a radix heap over a slab of payloads. No event is ever due before one that has left, so
-//! the queue need not sort its entries: it only tracks roughly how far away each one is.
+//! The event queue: small keys over a slab of payloads. Events of one instant leave in the order of their arrival.
 //!
 //! ```text
-//! base             0110 1001
-//! bucket 0         0110 1001                       due at exactly that time
-//! bucket 3         0110 11__                       the third bit is the highest that differs
-//! bucket 7         1___ ____                       the seventh bit is
+//!   wheel    64 short sorted lists, one for each half millisecond from now     most messages
+//!   heap     what is due later, or finds its list long                         timers, bursts
+//!   pages    of 67 ms each, unsorted until they are due                        what a full heap need not sort yet
 //! ```
 //!
-//! The lowest non-empty bucket has the next event. If it has many, they are spread over the buckets below.
-//! Events of one instant are always in one bucket, in the order of their arrival, and leave in that order.
-//! Entries move without their payloads, so a payload may be large.
-//!
-//! Ahuja, Mehlhorn, Orlin and Tarjan, "Faster algorithms for the shortest path problem", Journal of the ACM 37 (1990).
+//! Varghese and Lauck, "Hashed and hierarchical timing wheels" (SOSP 1987).
+
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BinaryHeap},
+};
 
 use crate::base::SimTime;
 
 #[derive(Debug, Clone)]
 pub struct EventQueue<T> {
-    /// By the highest bit in which an entry's time differs from `base`, counted from 1.
-    buckets: [Vec<QueueEntry>; BUCKETS],
-    /// One bit for each non-empty bucket.
-    filled: u64,
-    /// Entries of the first bucket that have left.
-    popped: usize,
-    base: u64,
-    next: NextEntry,
+    /// The earliest of all keys.
+    first: QueueKey,
+    wheel: TimingWheel,
+    /// Its first key is earlier than every page.
+    heap: BinaryHeap<Reverse<QueueKey>>,
+    pages: BTreeMap<u64, Vec<Reverse<QueueKey>>>,
+    /// The number of events so far.
+    pushed: u64,
     slab: Vec<Option<T>>,
     free: Vec<u32>,
 }
 
-#[derive(Debug, Clone, Copy)]
-struct QueueEntry {
-    at: u64,
-    slot: u32,
+/// From the highest bits to the lowest: the time, the number of earlier events, the slot in the slab.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct QueueKey(u128);
+
+#[derive(Debug, Clone)]
+struct TimingWheel {
+    /// The tick of the last event that has left the queue.
+    tick: u64,
+    /// The first key of each list.
+    heads: [QueueKey; TICKS],
+    /// One bit for each list that is not empty.
+    filled: u64,
+    /// By slot: the key after that one in its list.
+    links: Vec<QueueKey>,
 }
 
-/// The next entry and its position.
-#[derive(Debug, Clone, Copy)]
-struct NextEntry {
-    at: u64,
-    bucket: usize,
-    place: usize,
-}
-
-/// The queue is empty.
-const NEVER: NextEntry = NextEntry { at: u64::MAX, bucket: 0, place: 0 };
-const BUCKETS: usize = 64;
+/// Later than every key.
+const NO_KEY: QueueKey = QueueKey(u128::MAX);
+/// Leaves 38 bits to count events.
+const SLOT_BITS: u32 = 26;
+const TICK_BITS: u32 = 19;
+const TICKS: usize = 64;
+const PAGE_BITS: u32 = 26;
 /// Later events (after 292 years) are due at this time.
 const MAX_TIME: u64 = (1 << 63) - 1;
-/// Buckets up to this size are searched, not spread.
-const MAX_SCAN: usize = 16;
+/// A new key passes at most this many in its list.
+const MAX_WALK: usize = 8;
+/// A heap of this size takes only the events of its first page.
+const FULL_HEAP: usize = if cfg!(test) { 4 } else { 1_024 };
+
+#[expect(clippy::cast_possible_truncation, reason = "each takes its own bits")]
+impl QueueKey {
+    fn at(self) -> SimTime {
+        SimTime((self.0 >> 64) as u64)
+    }
+
+    fn slot(self) -> u32 {
+        self.0 as u32 % (1 << SLOT_BITS)
+    }
+
+    fn tick(self) -> u64 {
+        self.at().0 >> TICK_BITS
+    }
+
+    fn list(self) -> usize {
+        self.tick() as usize % TICKS
+    }
+
+    fn page(self) -> u64 {
+        self.at().0 >> PAGE_BITS
+    }
+}
+
+impl TimingWheel {
+    /// Inserts a key that is newer than all others. Returns false if it does not fit.
+    #[inline]
+    fn insert(&mut self, key: QueueKey) -> bool {
+        if key.tick().wrapping_sub(self.tick) >= TICKS as u64 {
+            return false;
+        }
+        let mut link = &mut self.heads[key.list()];
+        for _ in 0..MAX_WALK {
+            let next = *link;
+            if key.at() < next.at() {
+                *link = key;
+                self.links[key.slot() as usize] = next;
+                self.filled |= 1 << key.list();
+                return true;
+            }
+            link = &mut self.links[next.slot() as usize];
+        }
+        false
+    }
+
+    /// Time has come to this key. Returns false if the wheel did not have it.
+    #[inline]
+    fn advance(&mut self, key: QueueKey) -> bool {
+        self.tick = key.tick();
+        let head = &mut self.heads[key.list()];
+        let is_here = *head == key;
+        if is_here {
+            *head = self.links[key.slot() as usize];
+            self.filled ^= u64::from(head.at() == NO_KEY.at()) << key.list();
+        }
+        is_here
+    }
+
+    #[inline]
+    fn first(&self) -> QueueKey {
+        let now = (self.tick % TICKS as u64) as u32;
+        self.heads[(now + self.filled.rotate_right(now).trailing_zeros()) as usize % TICKS]
+    }
+
+    fn keys(&self) -> impl Iterator<Item = QueueKey> {
+        let is_key = |key: &QueueKey| *key != NO_KEY;
+        let next = move |key: &QueueKey| Some(self.links[key.slot() as usize]).filter(is_key);
+        let heads = self.heads.iter().copied().take_while(|_| self.filled != 0).filter(is_key);
+        heads.flat_map(move |head| std::iter::successors(Some(head), next))
+    }
+}
 
 impl<T> Default for EventQueue<T> {
     fn default() -> Self {
-        let buckets = [const { Vec::new() }; BUCKETS];
-        Self { buckets, filled: 0, popped: 0, base: 0, next: NEVER, slab: Vec::new(), free: Vec::new() }
+        let wheel = TimingWheel { tick: 0, heads: [NO_KEY; TICKS], filled: 0, links: Vec::new() };
+        let (heap, pages) = (BinaryHeap::new(), BTreeMap::new());
+        Self { first: NO_KEY, wheel, heap, pages, pushed: 0, slab: Vec::new(), free: Vec::new() }
     }
 }
 
 impl<T> EventQueue<T> {
-    /// Returns the slot in the slab. Inlined, so that the payload moves only once.
+    /// Returns the slot in the slab. No event may be due before one that has left.
     #[inline]
     pub fn push(&mut self, at: SimTime, payload: T) -> u32 {
-        let slot = if let Some(slot) = self.free.pop() {
-            self.slab[slot as usize] = Some(payload);
-            slot
-        } else {
-            self.slab.push(Some(payload));
-            u32::try_from(self.slab.len() - 1).expect("fewer than four billion events are pending")
-        };
-        let at = at.0.min(MAX_TIME);
-        debug_assert!(at >= self.base, "an event is due before one that has left");
-        let bucket = self.push_entry(QueueEntry { at, slot });
-        if at < self.next.at {
-            self.next = NextEntry { at, bucket, place: self.buckets[bucket].len() - 1 };
+        self.push_with(at, || payload)
+    }
+
+    /// As [`Self::push`]; a large payload is built where it stays.
+    #[inline]
+    pub(crate) fn push_with(&mut self, at: SimTime, payload: impl FnOnce() -> T) -> u32 {
+        let slot = self.reserve(at);
+        self.slab[slot as usize].get_or_insert_with(payload);
+        slot
+    }
+
+    /// Enters a key for an empty slot.
+    fn reserve(&mut self, at: SimTime) -> u32 {
+        let slot = self.free.pop().unwrap_or_else(|| self.add_slot());
+        let low = self.pushed << SLOT_BITS | u64::from(slot);
+        self.pushed += 1;
+        let key = QueueKey(u128::from(at.0.min(MAX_TIME)) << 64 | u128::from(low));
+        self.first = self.first.min(key);
+        if !self.wheel.insert(key) {
+            self.push_far(key);
         }
         slot
     }
 
-    #[inline]
-    fn push_entry(&mut self, entry: QueueEntry) -> usize {
-        let bucket = (u64::BITS - (entry.at ^ self.base).leading_zeros()) as usize % BUCKETS;
-        self.filled |= 1 << bucket;
-        self.buckets[bucket].push(entry);
-        bucket
+    #[cold]
+    fn add_slot(&mut self) -> u32 {
+        let slot = u32::try_from(self.slab.len()).ok().filter(|slot| slot >> SLOT_BITS == 0);
+        self.slab.push(None);
+        self.wheel.links.push(NO_KEY);
+        slot.expect("fewer than 67 million events are pending")
     }
 
+    #[inline(never)]
+    fn push_far(&mut self, key: QueueKey) {
+        if self.heap.len() >= FULL_HEAP && key.page() > self.first_in_heap().page() {
+            self.pages.entry(key.page()).or_default().push(Reverse(key));
+        } else {
+            self.heap.push(Reverse(key));
+        }
+    }
+
+    fn first_in_heap(&self) -> QueueKey {
+        self.heap.peek().map_or(NO_KEY, |first| first.0)
+    }
+
+    #[inline]
     pub(crate) fn next_at(&self) -> Option<SimTime> {
-        (self.filled > 0).then_some(SimTime(self.next.at))
+        Some(self.first.at()).filter(|at| at.0 <= MAX_TIME)
     }
 
     #[inline]
     pub fn pop(&mut self) -> Option<(SimTime, T)> {
-        let QueueEntry { at, slot } = self.pop_entry()?;
-        let payload = self.slab[slot as usize].take()?;
-        Some((SimTime(at), payload))
+        let (key, at) = (self.first, self.next_at()?);
+        if !self.wheel.advance(key) {
+            self.pop_far();
+        }
+        self.first = self.wheel.first().min(self.first_in_heap());
+        self.free.push(key.slot());
+        Some((at, self.slab[key.slot() as usize].take()?))
     }
 
-    /// Removes the first entry and frees its slot.
-    fn pop_entry(&mut self) -> Option<QueueEntry> {
-        if self.filled == 0 {
-            return None;
+    #[inline(never)]
+    fn pop_far(&mut self) {
+        self.heap.pop();
+        let first = self.first_in_heap().page();
+        if let Some(page) = self.pages.first_entry().filter(|page| *page.key() <= first) {
+            self.heap.extend(page.remove());
         }
-        let NextEntry { at, bucket, place } = self.next;
-        let entry = if bucket > 0 && self.buckets[bucket].len() > MAX_SCAN {
-            self.redistribute(bucket, at);
-            self.remove(0, 0)
-        } else {
-            self.remove(bucket, place)
-        };
-        self.find_next();
-        Some(entry)
     }
 
-    fn remove(&mut self, bucket: usize, place: usize) -> QueueEntry {
-        let entries = &mut self.buckets[bucket];
-        let entry = entries[place];
-        // Many events may be due at one instant.
-        if bucket == 0 && place == self.popped {
-            self.popped += 1;
-            if self.popped == entries.len() {
-                entries.clear();
-                self.popped = 0;
-            }
-        } else {
-            entries.remove(place);
-        }
-        if entries.is_empty() {
-            self.filled &= !(1 << bucket);
-        }
-        self.free.push(entry.slot);
-        entry
+    fn keys(&self) -> impl Iterator<Item = QueueKey> {
+        self.wheel.keys().chain(self.heap.iter().chain(self.pages.values().flatten()).map(|key| key.0))
     }
 
-    /// Makes the next event's time the base. The other entries of its bucket, the lowest non-empty one, move
-    /// to lower buckets.
-    fn redistribute(&mut self, bucket: usize, base: u64) {
-        self.base = base;
-        self.filled &= !(1 << bucket);
-        let mut entries = std::mem::take(&mut self.buckets[bucket]);
-        for entry in entries.drain(..) {
-            self.push_entry(entry);
-        }
-        self.buckets[bucket] = entries;
-    }
-
-    fn find_next(&mut self) {
-        let bucket = self.filled.trailing_zeros() as usize;
-        let mut next = NEVER;
-        if bucket == 0 {
-            next = NextEntry { at: self.base, bucket, place: self.popped };
-        } else if let Some(entries) = self.buckets.get(bucket) {
-            for (place, entry) in entries.iter().enumerate() {
-                if entry.at < next.at {
-                    next = NextEntry { at: entry.at, bucket, place };
-                }
-            }
-        }
-        self.next = next;
-    }
-
-    /// Removes the first payload that matches, and returns it with its time. The others keep their order.
-    /// Searches all of them.
+    /// Removes a payload that matches, and returns it with its time. Searches all of them.
     pub(crate) fn take(&mut self, wanted: impl Fn(&T) -> bool) -> Option<(SimTime, T)> {
-        let is_it = |entry: &QueueEntry| self.get(entry.slot).is_some_and(&wanted);
-        let mut buckets = self.buckets.iter().enumerate();
-        let (bucket, place) = buckets.find_map(|(bucket, entries)| {
-            let gone = if bucket == 0 { self.popped } else { 0 };
-            Some((bucket, gone + entries[gone..].iter().position(is_it)?))
-        })?;
-        let QueueEntry { at, slot } = self.remove(bucket, place);
-        self.find_next();
-        Some((SimTime(at), self.slab[slot as usize].take()?))
+        let key = self.keys().find(|key| self.get(key.slot()).is_some_and(&wanted))?;
+        self.heap = self.keys().filter(|other| *other != key).map(Reverse).collect();
+        (self.wheel.heads, self.wheel.filled, self.pages) = ([NO_KEY; TICKS], 0, BTreeMap::new());
+        self.first = self.first_in_heap();
+        self.free.push(key.slot());
+        Some((key.at(), self.slab[key.slot() as usize].take()?))
     }
 
     pub(crate) fn len(&self) -> usize {
         self.slab.len() - self.free.len()
+    }
+
+    /// The largest number of events that were pending at once.
+    pub(crate) fn slot_count(&self) -> usize {
+        self.slab.len()
     }
 
     pub(crate) fn get(&self, slot: u32) -> Option<&T> {
@@ -190,8 +246,7 @@ impl<T> EventQueue<T> {
 
     /// Pending payloads with their times, in no particular order: sort before a result depends on it.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (SimTime, &T)> {
-        let pending = self.buckets[0][self.popped..].iter().chain(self.buckets[1..].iter().flatten());
-        pending.filter_map(|entry| Some((SimTime(entry.at), self.get(entry.slot)?)))
+        self.keys().filter_map(|key| Some((key.at(), self.get(key.slot())?)))
     }
 }
 
@@ -204,7 +259,7 @@ mod tests {
     proptest! {
         #[test]
         fn leaves_in_order_of_time_then_of_arrival(
-            steps in prop::collection::vec((0..9_usize, prop_oneof![0..6_u64, 0..500_u64, Just(u64::MAX)], 0..12_usize), 0..120),
+            steps in prop::collection::vec((0..9_usize, prop_oneof![0..6_u64, 0..500_u64, 0..1_u64 << 25, 0..1_u64 << 29, Just(u64::MAX)], 0..12_usize), 0..120),
         ) {
             let mut queue = EventQueue::default();
             let (mut now, mut count) = (SimTime::ZERO, 0);

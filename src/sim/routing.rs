@@ -153,7 +153,7 @@ impl Simulation {
 
     pub(super) fn on_ineligible_replica(&mut self, op: OperationId, guarantee: SessionGuarantee) {
         let Some(open) = self.open.get_mut(op) else { return };
-        let (node, key, action) = (open.node, open.key, Arc::clone(&open.action));
+        let (node, key, action) = (open.node, open.key, open.action.clone());
         let client = &self.clients[open.client.index()];
         match client.policy.when_unable {
             GuaranteeFallback::Fail => self.finish(op, OperationOutcome::NotFresh(guarantee)),

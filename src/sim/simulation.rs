@@ -3,10 +3,10 @@
 use std::{mem, sync::Arc};
 
 use crate::{
-    action::{ClusterSettings, KeyOperation, NodeStatus},
+    action::{ClusterSettings, NodeStatus},
     base::{
-        KeyId, LocalTime, MessageId, NodeId, OperationId, OperationTable, RandomPurpose, RunPosition, Seed,
-        SimDuration, SimTime, WriteId,
+        KeyId, LocalTime, MessageId, NodeId, OperationId, OperationTable, PushWith, RandomPurpose,
+        RunPosition, Seed, SimDuration, SimTime, WriteId,
     },
     data::{CrdtState, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
     net::{ActivePartitions, Network},
@@ -52,8 +52,6 @@ pub struct Simulation {
     /// By client: its name and initial settings.
     pub(super) client_specs: Arc<Vec<ClientSpec>>,
     pub(super) open: OperationTable<OpenOperation>,
-    /// All reads share it, so a read needs no allocation.
-    pub(super) read_action: Arc<KeyOperation>,
     pub(super) keys: Arc<Vec<Arc<str>>>,
     pub(super) names: DisplayNames,
     pub(super) next_op: OperationId,
@@ -70,7 +68,9 @@ pub struct Simulation {
     pub(super) waiting_operations: usize,
     /// The facts of the current step; its caller takes them.
     pub(super) facts: Vec<Fact>,
+    /// Lists that keep their memory between steps.
     pub(super) scratch: Vec<ReplicaOutput>,
+    pub(super) receivers: Vec<NodeId>,
     #[cfg(test)]
     pub(super) injected_bug: Option<InjectedBug>,
 }
@@ -159,7 +159,6 @@ impl Simulation {
             held_messages: Vec::new(),
             stalled_connections: Vec::new(),
             open: OperationTable::default(),
-            read_action: Arc::new(KeyOperation::Read),
             next_op: OperationId(0),
             next_write: WriteId(0),
             next_message: MessageId(0),
@@ -170,6 +169,7 @@ impl Simulation {
             waiting_operations: 0,
             facts: Vec::new(),
             scratch: Vec::new(),
+            receivers: Vec::new(),
             #[cfg(test)]
             injected_bug: None,
         };
@@ -248,6 +248,7 @@ impl Simulation {
     }
 
     /// The time of the next event.
+    #[inline]
     pub fn next_at(&self) -> Option<SimTime> {
         self.queue.next_at()
     }
@@ -367,9 +368,7 @@ impl Simulation {
         };
         action(replica, &mut inputs, &mut outputs);
         let mut stored = false;
-        // Taking from the end costs less than a drain.
-        outputs.reverse();
-        while let Some(output) = outputs.pop() {
+        for output in outputs.drain(..) {
             stored |= matches!(output, ReplicaOutput::Stored { .. });
             self.apply_output(node, output, cause);
         }
@@ -436,6 +435,13 @@ impl Simulation {
     }
 
     pub(super) fn record(&mut self, kind: EventKind) {
-        self.facts.push(Fact { at: self.position(), kind });
+        self.record_with(|| kind);
+    }
+
+    /// For frequent facts: each is built where it stays.
+    #[inline]
+    pub(super) fn record_with(&mut self, kind: impl FnOnce() -> EventKind) {
+        let at = self.position();
+        self.facts.push_with(|| Fact { at, kind: kind() });
     }
 }

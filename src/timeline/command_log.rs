@@ -102,8 +102,7 @@ pub struct Timeline {
 
 impl Timeline {
     pub fn new(scenario: Arc<Scenario>, seed: Seed) -> Self {
-        let state = Arc::new(RunState::new(Simulation::new(scenario, seed)));
-        Self::from_keyframe(seed, Keyframe { state, cursor: 0 })
+        Self::from_keyframe(seed, Keyframe::new(RunState::new(Simulation::new(scenario, seed)), 0))
     }
 
     /// A line that begins at a keyframe.
@@ -133,7 +132,7 @@ impl Timeline {
     /// A separate line that begins at the playhead and has no commands. Running it shows what happens if nobody acts.
     #[must_use]
     pub fn fork(&self) -> Self {
-        Self::from_keyframe(self.seed, Keyframe { state: Arc::new(self.live.clone()), cursor: 0 })
+        Self::from_keyframe(self.seed, Keyframe::new(self.live.clone(), 0))
     }
 
     /// Judges a condition at the playhead.
@@ -366,8 +365,13 @@ impl Timeline {
         self.journal_end = here.step;
         self.end = self.end.max(here);
         if self.keyframes.should_keep(&self.live) {
-            self.keyframes.push(Keyframe { state: Arc::new(self.live.clone()), cursor: self.cursor });
+            self.add_keyframe();
         }
+    }
+
+    #[cold]
+    fn add_keyframe(&mut self) {
+        self.keyframes.push(Keyframe::new(self.live.clone(), self.cursor));
     }
 
     /// Performs the next step if it is due by `limit`.
@@ -375,20 +379,23 @@ impl Timeline {
         if self.next_at().is_none_or(|at| at > limit) {
             return false;
         }
-        let page = self.journal.page();
-        let start = page.len();
-        let simulation = &mut self.live.simulation;
-        let logged = self.log.get(self.cursor).filter(|logged| logged.at.step == simulation.position().step);
-        if let Some(logged) = logged {
-            simulation.advance_clock(logged.at.at);
-            let repeated = simulation.apply(&logged.command, page);
-            debug_assert!(repeated.is_ok(), "a logged command is accepted again: {logged:?}");
-            self.cursor += 1;
+        let start = self.journal.page().len();
+        if self.next_is_command() {
+            self.repeat_command();
         } else {
-            simulation.step(page);
+            self.live.simulation.step(self.journal.page());
         }
         self.record_step(start);
         true
+    }
+
+    #[inline(never)]
+    fn repeat_command(&mut self) {
+        let (logged, simulation) = (&self.log[self.cursor], &mut self.live.simulation);
+        simulation.advance_clock(logged.at.at);
+        let repeated = simulation.apply(&logged.command, self.journal.page());
+        debug_assert!(repeated.is_ok(), "a logged command is accepted again: {logged:?}");
+        self.cursor += 1;
     }
 
     /// Performs every step due by `time` and sets the clock to it.

@@ -61,6 +61,7 @@ pub(super) struct Keyframe {
     pub(super) state: Arc<RunState>,
     /// How many commands of the log had been applied.
     pub(super) cursor: usize,
+    weight: u64,
 }
 
 #[derive(Debug, Clone)]
@@ -81,12 +82,13 @@ const MAX_WEIGHT: u64 = 300_000;
 const MIN_FRAMES: usize = 3;
 
 impl Keyframe {
-    pub(super) fn step(&self) -> u64 {
-        self.state.simulation.position().step
+    #[inline(never)]
+    pub(super) fn new(state: RunState, cursor: usize) -> Self {
+        Self { weight: state.weight(), state: Arc::new(state), cursor }
     }
 
-    fn weight(&self) -> u64 {
-        self.state.weight()
+    pub(super) fn step(&self) -> u64 {
+        self.state.simulation.position().step
     }
 }
 
@@ -96,11 +98,14 @@ impl Keyframes {
     }
 
     /// True if this state should become a keyframe.
+    #[inline]
     pub(super) fn should_keep(&mut self, state: &RunState) -> bool {
         let step = state.simulation.position().step;
-        if step < self.next {
-            return false;
-        }
+        step >= self.next && self.is_due(step, state)
+    }
+
+    #[inline(never)]
+    fn is_due(&mut self, step: u64, state: &RunState) -> bool {
         self.next = self.last + INTERVAL.max(state.weight());
         step >= self.next
     }
@@ -115,7 +120,7 @@ impl Keyframes {
     }
 
     fn weight(&self) -> u64 {
-        self.frames.iter().map(Keyframe::weight).sum()
+        self.frames.iter().map(|frame| frame.weight).sum()
     }
 
     /// Drops the frame that leaves the smallest gap for its age.
@@ -169,8 +174,9 @@ impl Keyframes {
 
 #[derive(Debug, Clone, Default)]
 pub struct FactJournal {
-    /// Oldest first; each has whole steps.
+    /// The full pages, oldest first; each has whole steps.
     pages: VecDeque<Vec<Fact>>,
+    newest: Vec<Fact>,
     /// Every fact from there on is here.
     complete_since: RunPosition,
 }
@@ -183,41 +189,41 @@ impl FactJournal {
     /// The page to which the next step appends its facts.
     #[inline]
     pub(super) fn page(&mut self) -> &mut Vec<Fact> {
-        if self.pages.back().is_none_or(|newest| newest.len() >= PAGE_SIZE) {
+        if self.newest.len() >= PAGE_SIZE {
             self.start_page();
         }
-        let newest = self.pages.len() - 1;
-        &mut self.pages[newest]
+        &mut self.newest
     }
 
+    #[inline(never)]
     fn start_page(&mut self) {
-        let full = self.pages.len() == MAX_PAGES;
-        let mut page = if full { self.pages.pop_front() } else { None }.unwrap_or_default();
-        if full && let Some(oldest) = self.pages.front().and_then(|page| page.first()) {
-            self.complete_since = oldest.at;
+        self.pages.push_back(std::mem::take(&mut self.newest));
+        if self.pages.len() == MAX_PAGES {
+            self.newest = self.pages.pop_front().unwrap_or_default();
+            self.newest.clear();
+            self.complete_since = self.pages[0][0].at;
         }
-        page.clear();
         // The last step may exceed the page a little.
-        page.reserve(PAGE_SIZE + PAGE_SIZE / 16);
-        self.pages.push_back(page);
+        self.newest.reserve(PAGE_SIZE + PAGE_SIZE / 16);
     }
 
-    /// The facts of the last page from `start` on.
+    /// The facts of the newest page from `start` on.
+    #[inline]
     pub(super) fn written_since(&self, start: usize) -> &[Fact] {
-        self.pages.back().map_or(&[], |newest| &newest[start..])
+        &self.newest[start..]
     }
 
     pub fn len(&self) -> usize {
-        self.pages.iter().map(Vec::len).sum()
+        self.pages.iter().map(Vec::len).sum::<usize>() + self.newest.len()
     }
 
     pub fn is_empty(&self) -> bool {
-        self.pages.iter().all(Vec::is_empty)
+        self.pages.is_empty() && self.newest.is_empty()
     }
 
     /// The window's facts, oldest first.
     pub fn facts(&self) -> impl DoubleEndedIterator<Item = &Fact> {
-        self.pages.iter().flatten()
+        self.pages.iter().flatten().chain(&self.newest)
     }
 
     /// The position from which on no fact is missing.
@@ -227,22 +233,25 @@ impl FactJournal {
 
     /// A copy with the facts up to `step`.
     pub(super) fn until(&self, step: u64) -> Self {
-        let until = |page: &Vec<Fact>| page[..page.partition_point(|fact| fact.at.step <= step)].to_vec();
-        let pages = self.pages.iter().map(until).filter(|page| !page.is_empty()).collect();
-        Self { pages, complete_since: self.complete_since }
+        let mut copy = self.clone();
+        copy.truncate_after(step);
+        copy
     }
 
     /// Forgets everything after `step`.
     pub(super) fn truncate_after(&mut self, step: u64) {
-        for page in &mut self.pages {
-            page.truncate(page.partition_point(|fact| fact.at.step <= step));
+        while self.newest.first().is_none_or(|first| first.at.step > step)
+            && let Some(page) = self.pages.pop_back()
+        {
+            self.newest = page;
         }
-        self.pages.retain(|page| !page.is_empty());
+        self.newest.truncate(self.newest.partition_point(|fact| fact.at.step <= step));
     }
 
     /// Forgets everything; the next facts come after `from`.
     pub(super) fn restart(&mut self, from: RunPosition) {
         self.pages.clear();
+        self.newest.clear();
         self.complete_since = from;
     }
 }
@@ -259,13 +268,12 @@ mod tests {
     #[test]
     fn gaps_stay_small_for_their_age() {
         let mut simulation = Simulation::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
-        let mut frames =
-            Keyframes::new(Keyframe { state: Arc::new(RunState::new(simulation.clone())), cursor: 0 });
+        let mut frames = Keyframes::new(Keyframe::new(RunState::new(simulation.clone()), 0));
         for offset in 0..200_000 {
             simulation.apply(&Command::Skew { node: NodeId(0), offset }, &mut Vec::new()).unwrap();
             let state = RunState::new(simulation.clone());
             if frames.should_keep(&state) {
-                frames.push(Keyframe { state: Arc::new(state), cursor: 0 });
+                frames.push(Keyframe::new(state, 0));
             }
         }
         assert!(frames.frames.len() <= MAX_FRAMES);

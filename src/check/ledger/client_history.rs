@@ -69,6 +69,8 @@ pub(super) struct PastEntry {
 pub(super) struct KeySession {
     pub(super) client: ClientId,
     pub(super) known: KnownVersions,
+    /// A write that the client has read, and that reflects all known versions. To read it again changes nothing.
+    pub(super) harmless_read: Option<WriteId>,
 }
 
 pub(super) type KnownVersions = [Arc<Vec<KnownVersion>>; 2];

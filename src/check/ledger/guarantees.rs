@@ -69,24 +69,59 @@ impl Ledger {
     ) {
         let (key, client) = (request.key.index(), &mut self.clients[request.client.index()]);
         let index = self.keys[key].session_index(request.client).unwrap_or_else(|index| {
-            self.keys[key]
-                .sessions
-                .insert(index, KeySession { client: request.client, known: <_>::default() });
+            self.keys[key].sessions.insert(
+                index,
+                KeySession { client: request.client, known: <_>::default(), harmless_read: None },
+            );
             index
         });
         let (past, conflicts) = (&mut client.pasts[kind as usize], self.keys[key].conflicts);
         for version in versions {
             if !is_known(&self.keys[key].sessions[index].known[kind as usize], version, conflicts) {
                 past.prune(|entry| self.keys[entry.key.index()].is_everywhere(entry.write));
-                let known = Arc::make_mut(&mut self.keys[key].sessions[index].known[kind as usize]);
-                past.push(known, (version, at), conflicts);
+                let session = &mut self.keys[key].sessions[index];
+                session.harmless_read = None;
+                past.push(Arc::make_mut(&mut session.known[kind as usize]), (version, at), conflicts);
             }
         }
     }
 
-    /// Judges read your writes and monotonic reads.
+    /// Judges read your writes and monotonic reads, and adds the result of the read to its client's past.
     #[inline]
-    pub(super) fn judge_read(
+    pub(super) fn judge_and_remember_read(
+        &mut self,
+        request: &OpenRequest,
+        found: &KeyState,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let (key, client) = (request.key.index(), &mut self.clients[request.client.index()]);
+        let history = &self.keys[key];
+        // No client knows a newer write than the key's last one.
+        let is_last = |write: &WriteId| {
+            request.known.is_none()
+                && !history.conflicts.keeps_revisions()
+                && history.writes.last().is_some_and(|last| last.id == *write)
+        };
+        let write = found.single_write().filter(is_last);
+        let session = history.session_index(request.client).ok().map(|index| &history.sessions[index]);
+        if let Some(session) = session.filter(|session| write.is_some() && session.harmless_read == write) {
+            client.checks[SessionGuarantee::MonotonicReads as usize].count += 1;
+            client.checks[SessionGuarantee::ReadYourWrites as usize].count +=
+                u64::from(!session.known[PastKind::Written as usize].is_empty());
+            return;
+        }
+        let anomalies = self.anomalies.count();
+        self.judge_read(request, found, at, simulation);
+        self.remember(request, PastKind::Read, found.versions(), at);
+        if let Ok(index) = self.keys[key].session_index(request.client) {
+            self.keys[key].sessions[index].harmless_read =
+                write.filter(|_| self.anomalies.count() == anomalies);
+        }
+    }
+
+    #[inline(never)]
+    fn judge_read(
         &mut self,
         request: &OpenRequest,
         found: &KeyState,
@@ -208,12 +243,12 @@ impl Ledger {
     #[inline]
     pub(super) fn judge_order(
         &mut self,
-        (node, key): (NodeId, KeyId),
+        (node, key, held): (NodeId, KeyId, &KeyState),
         stored: Option<WriteId>,
         at: RunPosition,
         simulation: &Simulation,
     ) {
-        for shown in simulation.held(node, key).versions() {
+        for shown in held.versions() {
             let history = &self.keys[key.index()];
             let Some(record) = history.record(shown.id).filter(|record| record.unbroken_pasts != [0; 2])
             else {
@@ -229,6 +264,7 @@ impl Ledger {
         }
     }
 
+    #[inline(never)]
     fn judge_pasts(
         &mut self,
         (client, lengths): (ClientId, [u32; 2]),
@@ -323,7 +359,7 @@ impl Ledger {
 
     #[cold]
     fn restore_pasts(&mut self) {
-        for (history, KeySession { client, known }) in
+        for (history, KeySession { client, known, .. }) in
             self.keys.iter().flat_map(|key| key.sessions.iter().map(move |it| (key, it)))
         {
             for (past, known) in self.clients[client.index()].pasts.iter_mut().zip(known) {

@@ -8,7 +8,7 @@ use super::{
     write_record::{LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest},
 };
 use crate::{
-    base::{ClientId, KeyId, NodeId, NodeSet, RunPosition, SimDuration, SimTime, WriteId},
+    base::{ClientId, KeyId, NodeId, NodeSet, PushWith, RunPosition, SimDuration, SimTime, WriteId},
     check::{LossReason, WriteOutcome, run_history::ChunkedLog},
     data::{CausalOrder, ConflictResolution, KeyState, Version},
     sim::Simulation,
@@ -117,7 +117,17 @@ impl KeyHistory {
         match &self.writes[..] {
             [.., last] if last.id == write => Some(self.writes.len() - 1),
             [.., before, _] if before.id == write => Some(self.writes.len() - 2),
-            writes => writes.binary_search_by_key(&write, |record| record.id).ok(),
+            _ => self.search(write),
+        }
+    }
+
+    /// Most questions are about the newest writes, and old records are seldom in the processor's cache.
+    #[inline(never)]
+    fn search(&self, write: WriteId) -> Option<usize> {
+        let start = self.writes.len().saturating_sub(8);
+        match self.writes[start..].iter().rposition(|record| record.id <= write) {
+            Some(index) => Some(start + index).filter(|index| self.writes[*index].id == write),
+            None => self.writes[..start].binary_search_by_key(&write, |record| record.id).ok(),
         }
     }
 
@@ -158,8 +168,9 @@ impl KeyHistory {
         // Another replica may have made the same revision before, and edited it again.
         let superseded = self.conflicts.keeps_revisions()
             && self.writes.iter().any(|earlier| earlier.version.descends_from(version));
-        self.writes.push(WriteRecord {
+        self.writes.push_with(|| WriteRecord {
             id: version.id,
+            dot: version.dot,
             version: Arc::clone(version),
             coordinator,
             accepted: at,
@@ -223,21 +234,30 @@ impl KeyHistory {
         at: RunPosition,
     ) -> bool {
         let Some(index) = self.index_of(loser) else { return false };
-        let record = &self.writes[index];
-        if record.dropped_for.is_none() {
-            let reason = || Some(self.record(winner)?.reason_for_beating(record));
-            let reason = match relation {
-                CausalOrder::After | CausalOrder::Same => None,
-                CausalOrder::Before => reason().or(Some(LossReason::ClockSkew)),
-                CausalOrder::Concurrent => reason().or(Some(LossReason::Concurrent)),
-            };
-            let record = &mut self.writes[index];
-            (record.dropped_for, record.overwrite_reason) = (Some((winner, relation, at)), reason);
-            // It seemed to have vanished when the winner was made, but a hint or a message still had it.
-            record.superseded |=
-                reason.is_none() && self.conflicts.uses_timestamps() && record.loss != LossStatus::Reported;
+        if self.writes[index].dropped_for.is_none() {
+            self.record_first_drop(index, (winner, relation), at);
         }
         !self.writes[index].superseded
+    }
+
+    #[inline(never)]
+    fn record_first_drop(
+        &mut self,
+        index: usize,
+        (winner, relation): (WriteId, CausalOrder),
+        at: RunPosition,
+    ) {
+        let reason = || Some(self.record(winner)?.reason_for_beating(&self.writes[index]));
+        let reason = match relation {
+            CausalOrder::After | CausalOrder::Same => None,
+            CausalOrder::Before => reason().or(Some(LossReason::ClockSkew)),
+            CausalOrder::Concurrent => reason().or(Some(LossReason::Concurrent)),
+        };
+        let record = &mut self.writes[index];
+        (record.dropped_for, record.overwrite_reason) = (Some((winner, relation, at)), reason);
+        // It seemed to have vanished when the winner was made, but a hint or a message still had it.
+        record.superseded |=
+            reason.is_none() && self.conflicts.uses_timestamps() && record.loss != LossStatus::Reported;
     }
 
     /// The state of a replica has changed to `held`, or has withstood a write.
@@ -373,26 +393,28 @@ impl KeyHistory {
             record.missing == 0
                 && record.reply != WriteReply::Awaited
                 && record.loss != LossStatus::Suspected
-                && !states.iter().any(|state| state.contains(&record.version))
+                && !states.iter().any(|state| state.contains_id(record.id))
         };
-        let mut candidates: Vec<usize> =
-            (0..self.writes.len()).filter(|index| may_go(&self.writes[*index])).collect();
-        candidates.sort_by_key(|index| self.writes[*index].reply == WriteReply::Acknowledged);
-        candidates.truncate(candidates.len().saturating_sub(limit));
-        candidates.sort_unstable();
+        // Those without an acknowledgement, and those with one.
+        let class = |record: &WriteRecord| usize::from(record.reply == WriteReply::Acknowledged);
+        let mut counts = [0, 0];
+        self.writes.iter().filter(|record| may_go(record)).for_each(|record| counts[class(record)] += 1);
+        let candidates = usize::saturating_sub(counts[0] + counts[1], limit);
+        let mut quotas = [candidates.min(counts[0]), candidates.saturating_sub(counts[0])];
         let mut too_many_spreading = self.spreading.saturating_sub(MAX_WRITES);
         let mut too_many_settled =
-            (self.writes.len() - self.spreading - candidates.len()).saturating_sub(MAX_WRITES);
-        let (mut writes, mut candidates, mut index) =
-            (std::mem::take(&mut self.writes), candidates.iter().peekable(), 0);
+            (self.writes.len() - self.spreading - candidates).saturating_sub(MAX_WRITES);
+        let (mut writes, first_active, mut index) = (std::mem::take(&mut self.writes), self.first_active, 0);
         writes.retain(|record| {
-            let excess = if record.missing > 0 { &mut too_many_spreading } else { &mut too_many_settled };
-            let is_candidate = candidates.next_if_eq(&&index).is_some();
-            let goes = is_candidate || *excess > 0;
             index += 1;
+            let excess = if record.missing > 0 { &mut too_many_spreading } else { &mut too_many_settled };
+            let is_candidate = quotas[class(record)] > 0 && may_go(record);
+            quotas[class(record)] -= usize::from(is_candidate);
+            let goes = is_candidate || *excess > 0;
             if goes {
                 *excess -= usize::from(!is_candidate);
                 self.spreading -= usize::from(record.missing > 0);
+                self.first_active -= usize::from(index <= first_active);
                 self.forgotten.count += 1;
                 if is_candidate || record.loss == LossStatus::Reported {
                     self.summarize(record);
@@ -400,7 +422,7 @@ impl KeyHistory {
             }
             !goes
         });
-        (self.writes, self.first_active) = (writes, 0);
+        self.writes = writes;
     }
 
     /// Keeps the outcome of a write whose record goes.

@@ -8,7 +8,7 @@ use super::{
     write_record::{WriteRecord, WriteReply, WriteRequest},
 };
 use crate::{
-    action::{Command, KeyOperation, NodeFault, NodeStatus, SettingChange},
+    action::{Command, NodeFault, NodeStatus, SettingChange, SharedOperation},
     base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimDuration, SimTime, WriteId},
     check::{
         AnomalyKind, LossReason, Staleness,
@@ -38,30 +38,29 @@ impl Ledger {
     /// Looks for the writes that this step has lost.
     #[inline]
     pub fn end_step(&mut self, facts: &[Fact], simulation: &Simulation) {
-        if !self.suspects.all.is_empty() {
-            self.check_suspects(facts.len(), simulation);
+        if !self.suspects.all.is_empty() && self.suspects.any_is_due(facts.len(), simulation) {
+            self.check_suspects(simulation);
         }
     }
 
     #[inline]
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation) {
-        if !self.suspects.all.is_empty() {
-            self.wake_suspects(&fact.kind, simulation);
+        match fact.kind {
+            EventKind::Sent { .. } => self.tally.sent += 1,
+            EventKind::Delivered { .. } => {
+                self.tally.delivered += 1;
+                self.wake_suspects(&fact.kind, simulation);
+            }
+            _ => self.observe_change(fact, simulation),
         }
+    }
+
+    #[inline]
+    fn observe_change(&mut self, fact: &Fact, simulation: &Simulation) {
         let at = fact.at;
         match &fact.kind {
-            EventKind::Sent { .. } => self.tally.sent += 1,
-            EventKind::Delivered { .. } => self.tally.delivered += 1,
             EventKind::Stored { node, key, write, content, over } => {
-                if let Some((loser, relation)) = over {
-                    self.on_drop(*key, *loser, (*write, *relation), at);
-                    let history = &mut self.keys[key.index()];
-                    if *relation != CausalOrder::After && history.conflicts.uses_log_order() {
-                        history.roll_back(*node, simulation.held(*node, *key));
-                    }
-                }
-                self.on_state((*node, *key, *content), at, simulation);
-                self.judge_order((*node, *key), Some(*write), at, simulation);
+                self.on_stored((*node, *key, *content), (*write, *over), at, simulation);
             }
             EventKind::Asked { op, client, node, key, action, .. } => {
                 self.on_request((*op, *client), (*node, *key), action, at, simulation);
@@ -75,7 +74,29 @@ impl Ledger {
     }
 
     #[inline(never)]
+    fn on_stored(
+        &mut self,
+        (node, key, digest): (NodeId, KeyId, u64),
+        (write, over): (WriteId, Option<(WriteId, CausalOrder)>),
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        self.suspects.wake(Some(key));
+        let held = simulation.held(node, key);
+        if let Some((loser, relation)) = over {
+            self.on_drop(key, loser, (write, relation), at);
+            let history = &mut self.keys[key.index()];
+            if relation != CausalOrder::After && history.conflicts.uses_log_order() {
+                history.roll_back(node, held);
+            }
+        }
+        self.on_held((node, key, digest), held, at);
+        self.judge_order((node, key, held), Some(write), at, simulation);
+    }
+
+    #[inline(never)]
     fn observe_rare(&mut self, kind: &EventKind, at: RunPosition, simulation: &Simulation) {
+        self.wake_suspects(kind, simulation);
         match *kind {
             EventKind::Dropped { to, carries, reason, .. } => {
                 self.on_message_drop((to, reason, at.at), carries);
@@ -167,7 +188,7 @@ impl Ledger {
         self.pasts_are_incomplete = true;
         self.suspect_key(key);
         self.on_state((node, key, digest), at, simulation);
-        self.judge_order((node, key), None, at, simulation);
+        self.judge_order((node, key, simulation.held(node, key)), None, at, simulation);
     }
 
     fn on_message_drop(&mut self, copy: (NodeId, DropReason, SimTime), write: Option<WriteId>) {
@@ -197,7 +218,12 @@ impl Ledger {
         at: RunPosition,
         simulation: &Simulation,
     ) {
-        let (history, held) = (&mut self.keys[key.index()], simulation.held(node, key));
+        self.on_held((node, key, digest), simulation.held(node, key), at);
+    }
+
+    #[inline]
+    fn on_held(&mut self, (node, key, digest): (NodeId, KeyId, u64), held: &KeyState, at: RunPosition) {
+        let history = &mut self.keys[key.index()];
         let was_diverged = history.replicas_differ();
         history.store((node, held, digest), at.at, &mut self.times_to_consistency);
         let (is_diverged, may_resurrect) = (history.replicas_differ(), history.purged_tombstone.is_some());
@@ -217,28 +243,30 @@ impl Ledger {
         self.converged_since = self.converged_since.or(Some(at)).filter(|_| keys == 0);
     }
 
+    #[inline(never)]
     fn on_request(
         &mut self,
         (op, client): (OperationId, ClientId),
         (node, key): (NodeId, KeyId),
-        action: &Arc<KeyOperation>,
+        action: &SharedOperation,
         at: RunPosition,
         simulation: &Simulation,
     ) {
         let acks = self.keys[key.index()].acks;
-        if matches!(**action, KeyOperation::Read) {
+        if action.is_read() {
             self.copy_known_versions();
             self.newest_read = Some(op);
             self.keys[key.index()].open_reads += 1;
         }
         let pasts = self.clients[client.index()].pasts.each_ref().map(|past| past.length);
-        let (side, action) = (side_index(node, &mut self.sides, simulation), Arc::clone(action));
+        let (side, action) = (side_index(node, &mut self.sides, simulation), action.clone());
         self.open.insert(
             op,
             OpenRequest { op, client, node, key, action, at, side, acks, pasts, known: None, version: None },
         );
     }
 
+    #[inline(never)]
     fn on_accepted(
         &mut self,
         op: OperationId,
@@ -247,6 +275,7 @@ impl Ledger {
         simulation: &Simulation,
     ) {
         self.disturbed = at.at;
+        self.suspects.wake(Some(version.key));
         self.suspects.has_seen_dependencies |= version.dependencies.is_some();
         self.written_keys.0.push(version.key);
         self.written_keys.1 = version.id;
@@ -300,6 +329,7 @@ impl Ledger {
         }
     }
 
+    #[inline(never)]
     fn on_answer(
         &mut self,
         op: OperationId,
@@ -310,9 +340,10 @@ impl Ledger {
         if self.newest_read.take_if(|newest| *newest == op).is_none() {
             self.copy_known_versions();
         }
-        let Some(request) = self.open.remove(op) else { return };
+        let Some(request) = self.open.remove(op) else { return self.suspects.wake(None) };
+        self.suspects.wake(Some(request.key));
         let history = &mut self.keys[request.key.index()];
-        history.open_reads -= usize::from(matches!(*request.action, KeyOperation::Read));
+        history.open_reads -= usize::from(request.action.is_read());
         if let Some(side) = request.side.and_then(|side| self.sides.get_mut(side)) {
             side.total += 1;
             side.answered += u64::from(outcome.is_ok());
@@ -329,7 +360,7 @@ impl Ledger {
             _ => self.on_failure(&request, outcome, at, simulation),
         }
         let OpenRequest { client, node, key, action: act, at: asked, .. } = request;
-        self.finished.push(FinishedOperation {
+        self.finished.push_with(|| FinishedOperation {
             op,
             client,
             node,
@@ -398,7 +429,7 @@ impl Ledger {
     ) -> Option<Arc<Staleness>> {
         let OpenRequest { op, client, node, key, acks: (acks, last_ack), at: asked, .. } = *request;
         let history = &mut self.keys[key.index()];
-        let staleness = history.staleness_of_read(found, acks, simulation).map(Arc::new);
+        let staleness = history.staleness_of_read(found, acks, simulation);
         history.judge_atomicity(found, (acks, asked.at), at);
         self.tally.reads += 1;
         if let Some(staleness) = &staleness {
@@ -415,10 +446,8 @@ impl Ledger {
                 request.note(at, AnomalyDetail::StaleRead { asked: asked.at, found, staleness, missed }),
             );
         }
-        self.judge_read(request, found, at, simulation);
-        let write = if let KeyState::One(version) = found { Some(version.id) } else { None };
-        self.on_success(request, PastKind::Read, write, at);
-        self.remember(request, PastKind::Read, found.versions(), at);
+        self.judge_and_remember_read(request, found, at, simulation);
+        self.on_success(request, PastKind::Read, found.single_write(), at);
         self.judge_order_of_read(request, found, at, simulation);
         let age = last_ack.map(|acked| asked.at.since(acked));
         self.last_read = Some(ReadRecord {

@@ -18,17 +18,27 @@ impl KeyHistory {
         held: &KeyState,
         acks: u64,
         simulation: &Simulation,
-    ) -> Option<Staleness> {
-        let digest = held.digest();
-        if self.fresh_digest == Some(digest) {
-            return None;
+    ) -> Option<Arc<Staleness>> {
+        if self.fresh_digest == Some(held.digest()) {
+            None
+        } else {
+            self.judge_staleness(held, acks, simulation)
         }
+    }
+
+    #[inline(never)]
+    fn judge_staleness(
+        &mut self,
+        held: &KeyState,
+        acks: u64,
+        simulation: &Simulation,
+    ) -> Option<Arc<Staleness>> {
         let newer = self.newer_writes(held);
         if newer.is_empty() && !held.is_empty() && self.missing_initial(held).is_none() {
-            self.fresh_digest = Some(digest);
+            self.fresh_digest = Some(held.digest());
             return None;
         }
-        self.measure(held, newer, acks, simulation)
+        self.measure(held, newer, acks, simulation).map(Arc::new)
     }
 
     /// How far `held` is behind the first `acks` acknowledged writes; `None` if it is not.
@@ -50,7 +60,11 @@ impl KeyHistory {
         let is_newer = |record: &&WriteRecord| shown.iter().all(|shown| self.is_newer(record, shown));
         match held {
             KeyState::One(one) => {
-                let lacks = |record: &&WriteRecord| record.id != one.id && !one.covers(&record.version);
+                let lacks = |record: &&WriteRecord| {
+                    record.id != one.id
+                        && !one.context.covers(record.dot)
+                        && !(self.conflicts.keeps_revisions() && one.covers(&record.version))
+                };
                 self.writes.iter().filter(lacks).filter(is_newer).collect()
             }
             _ => self.writes.iter().filter(|record| !includes(held, record)).filter(is_newer).collect(),

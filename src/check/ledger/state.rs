@@ -7,7 +7,7 @@ use super::{
     key_history::{ConsistencyTimes, KeyHistory},
 };
 use crate::{
-    action::KeyOperation,
+    action::SharedOperation,
     base::{
         ClientId, KeyId, NodeId, OperationId, OperationTable, RunPosition, SimDuration, SimTime, WriteId,
     },
@@ -86,7 +86,7 @@ pub struct FinishedOperation {
     pub client: ClientId,
     pub node: NodeId,
     pub key: KeyId,
-    pub act: Arc<KeyOperation>,
+    pub act: SharedOperation,
     pub at: SimTime,
     pub answered: SimTime,
     pub staleness: Option<Arc<Staleness>>,
@@ -99,7 +99,7 @@ pub(super) struct OpenRequest {
     pub(super) client: ClientId,
     pub(super) node: NodeId,
     pub(super) key: KeyId,
-    pub(super) action: Arc<KeyOperation>,
+    pub(super) action: SharedOperation,
     pub(super) at: RunPosition,
     /// The index of its side of a partition.
     pub(super) side: Option<usize>,
@@ -120,6 +120,9 @@ pub(super) struct LossSuspects {
     pub(super) all: Vec<LossSuspect>,
     /// Some write has had to wait for writes of other keys.
     pub(super) has_seen_dependencies: bool,
+    /// The keys of the suspects, and those whose copies may have changed since the last look. Keys 64 apart share a bit.
+    pub(super) keys: u64,
+    pub(super) due_keys: u64,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -127,8 +130,6 @@ pub(super) struct LossSuspect {
     pub(super) key: KeyId,
     /// `None`: the forgotten writes of the key.
     pub(super) write: Option<WriteId>,
-    /// Its copies may have changed since the last look.
-    pub(super) is_due: bool,
 }
 
 pub(super) const MAX_TIMES: usize = 4_096;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::{
     key_history::KeyHistory,
     losses::is_on_its_way,
-    state::{Ledger, LossSuspect},
+    state::{Ledger, LossSuspect, LossSuspects},
     write_record::{LossStatus, WriteRecord, WriteReply},
 };
 use crate::{
@@ -19,12 +19,45 @@ use crate::{
 /// The limit for suspects that only a message or a hint keeps. The loss of an older one is counted, but gets no anomaly.
 const MAX_SUSPECTS: usize = 128;
 
+fn key_bit(key: KeyId) -> u64 {
+    1 << (key.0 % u64::BITS)
+}
+
+impl LossSuspects {
+    fn add(&mut self, key: KeyId, write: Option<WriteId>) {
+        self.all.push(LossSuspect { key, write });
+        self.keys |= key_bit(key);
+        self.wake(Some(key));
+    }
+
+    /// The copies of this key, or of any key, may have changed. One look too many costs time, one too few delays a loss.
+    #[inline]
+    pub(super) fn wake(&mut self, key: Option<KeyId>) {
+        self.due_keys |= key.map_or(u64::MAX, key_bit) & self.keys;
+    }
+
+    /// `facts` is the number of facts in this step.
+    #[inline]
+    pub(super) fn any_is_due(&mut self, facts: usize, simulation: &Simulation) -> bool {
+        let settings = simulation.settings();
+        // A silent step may have changed anything. So may a message of another key, where keys travel together.
+        if facts == 0
+            || settings.anti_entropy.is_some()
+            || settings.leaderless().is_none()
+            || self.has_seen_dependencies
+        {
+            self.wake(None);
+        }
+        self.due_keys != 0
+    }
+}
+
 impl Ledger {
     pub(super) fn suspect(&mut self, key: KeyId, write: WriteId) {
         let record = self.keys[key.index()].record_mut(write);
         if let Some(record) = record.filter(|record| record.loss == LossStatus::Unsuspected) {
             record.loss = LossStatus::Suspected;
-            self.suspects.all.push(LossSuspect { key, write: Some(write), is_due: true });
+            self.suspects.add(key, Some(write));
         }
     }
 
@@ -33,7 +66,7 @@ impl Ledger {
         let records = self.keys[key.index()].writes.iter_mut();
         for record in records.filter(|record| record.loss == LossStatus::Unsuspected && matches(record)) {
             record.loss = LossStatus::Suspected;
-            self.suspects.all.push(LossSuspect { key, write: Some(record.id), is_due: true });
+            self.suspects.add(key, Some(record.id));
         }
     }
 
@@ -41,7 +74,7 @@ impl Ledger {
         self.suspect_where(key, |_| true);
         let is_listed = |suspect: &LossSuspect| suspect.key == key && suspect.write.is_none();
         if self.keys[key.index()].forgotten.count > 0 && !self.suspects.all.last().is_some_and(is_listed) {
-            self.suspects.all.push(LossSuspect { key, write: None, is_due: true });
+            self.suspects.add(key, None);
         }
     }
 
@@ -49,16 +82,16 @@ impl Ledger {
         (0..self.keys.len()).for_each(|key| self.suspect_key(KeyId::at(key)));
     }
 
-    /// Marks the suspects whose copies this fact may have changed. One too many costs time, one too few delays a loss.
-    #[inline(never)]
+    /// Marks the suspects whose copies this fact may have changed.
+    #[inline]
     pub(super) fn wake_suspects(&mut self, kind: &EventKind, simulation: &Simulation) {
         use EventKind::{Delivered, Dropped};
+        if self.suspects.all.is_empty() {
+            return;
+        }
         let protocol = &simulation.settings().protocol;
         let key = match kind {
-            EventKind::Sent { .. }
-            | EventKind::Asked { .. }
-            | EventKind::Redirected { .. }
-            | EventKind::Deferred { .. } => return,
+            EventKind::Redirected { .. } | EventKind::Deferred { .. } => return,
             Delivered { kind: MessageKind::WriteAck, .. } | Dropped { kind: MessageKind::WriteAck, .. }
                 if protocol.hints().is_none() && protocol.retransmit().is_none() =>
             {
@@ -66,32 +99,20 @@ impl Ledger {
             }
             Delivered { kind: MessageKind::Write, carries: Some(write), .. }
             | Dropped { kind: MessageKind::Write, carries: Some(write), .. } => self.key_of(*write),
-            EventKind::Stored { key, .. }
-            | EventKind::Rejected { key, .. }
-            | EventKind::CoordinatorActed { key, .. } => Some(*key),
-            EventKind::Accepted { version, .. } => Some(version.key),
-            EventKind::Answered { op, .. } => self.open.get(*op).map(|request| request.key),
+            EventKind::Rejected { key, .. } | EventKind::CoordinatorActed { key, .. } => Some(*key),
             _ => None,
         };
-        self.suspects
-            .all
-            .iter_mut()
-            .for_each(|suspect| suspect.is_due |= key.is_none_or(|key| key == suspect.key));
+        self.suspects.wake(key);
     }
 
-    /// Logs the suspects that are lost by now. `facts` is the number of facts in this step.
+    /// Logs the suspects that are lost by now.
     #[inline(never)]
-    pub(super) fn check_suspects(&mut self, facts: usize, simulation: &Simulation) {
-        let settings = simulation.settings();
-        // A silent step may have changed anything. So may a message of another key, where keys travel together.
-        let all_are_due = facts == 0
-            || settings.anti_entropy.is_some()
-            || !settings.protocol.has_no_leader()
-            || self.suspects.has_seen_dependencies;
+    pub(super) fn check_suspects(&mut self, simulation: &Simulation) {
         let Self { keys, suspects, anomalies, .. } = self;
-        suspects.all.retain_mut(|suspect| {
+        let due_keys = std::mem::take(&mut suspects.due_keys);
+        suspects.all.retain(|suspect| {
             let history = &mut keys[suspect.key.index()];
-            if !std::mem::take(&mut suspect.is_due) && !all_are_due {
+            if due_keys & key_bit(suspect.key) == 0 {
                 return true;
             }
             let Some(write) = suspect.write else { return history.check_forgotten(simulation) };
@@ -103,13 +124,14 @@ impl Ledger {
             history.writes[index].loss = status;
             status == LossStatus::Suspected
         });
-        for LossSuspect { key, write, .. } in
+        for LossSuspect { key, write } in
             suspects.all.drain(..suspects.all.len().saturating_sub(MAX_SUSPECTS))
         {
             if let Some(record) = write.and_then(|write| keys[key.index()].record_mut(write)) {
                 record.loss = LossStatus::Unsuspected;
             }
         }
+        suspects.keys = suspects.all.iter().fold(0, |keys, suspect| keys | key_bit(suspect.key));
     }
 }
 

@@ -5,14 +5,15 @@ use std::sync::Arc;
 use crate::{
     base::{ClientId, NodeId, RunPosition, SimTime, WriteId},
     check::{LossReason, WriteOutcome, anomaly_note::WriteOrigin},
-    data::{CausalOrder, Version},
+    data::{CausalOrder, Dot, Version},
     sim::DropReason,
 };
 
 #[derive(Debug, Clone)]
 pub struct WriteRecord {
-    /// The version's id, repeated here for searches.
+    /// The version's id and dot, repeated here for searches.
     pub(super) id: WriteId,
+    pub(super) dot: Dot,
     pub version: Arc<Version>,
     pub coordinator: NodeId,
     pub accepted: RunPosition,
@@ -91,10 +92,15 @@ impl ReflectionTimes {
     pub(super) fn set(&mut self, node: NodeId, since: Option<SimTime>) {
         let times: &mut [SimTime] = match self {
             Self::Inline(times) => times,
-            Self::Shared(times) => Arc::make_mut(times),
+            Self::Shared(times) => unshare(times),
         };
         times[node.index()] = since.unwrap_or(NEVER);
     }
+}
+
+#[inline(never)]
+fn unshare(times: &mut Arc<[SimTime]>) -> &mut [SimTime] {
+    Arc::make_mut(times)
 }
 
 impl WriteRequest {

@@ -9,7 +9,7 @@
 
 use std::{collections::VecDeque, ops::Deref, sync::Arc};
 
-use crate::base::{NodeId, NodeSet};
+use crate::base::{NodeId, NodeSet, PushWith};
 
 /// The newest items of a list, in chunks of equal size: an index leads to its chunk without a search.
 #[derive(Debug, Clone)]
@@ -92,10 +92,16 @@ impl<T, const CHUNK: usize> ChunkedLog<T, CHUNK> {
 impl<T: Clone, const CHUNK: usize> ChunkedLog<T, CHUNK> {
     #[inline]
     pub(in crate::check) fn push(&mut self, item: T) {
+        self.push_with(|| item);
+    }
+
+    /// See [`PushWith`].
+    #[inline]
+    pub(in crate::check) fn push_with(&mut self, item: impl FnOnce() -> T) {
         if self.newest.len() == CHUNK {
             self.begin_chunk();
         }
-        self.newest.push(item);
+        self.newest.push_with(item);
     }
 
     /// Takes over the memory of a forgotten chunk, unless a copy of the log still has that chunk.
@@ -173,13 +179,13 @@ impl std::fmt::Debug for Nodes {
 }
 
 impl Nodes {
+    #[inline]
     pub(super) fn of(node: NodeId) -> Self {
-        let mut nodes = Self::default();
-        nodes.note(node);
-        nodes
+        Self(Kept::Few { count: 1, nodes: [node; FEW] })
     }
 
     /// Adds one that is not among them yet.
+    #[inline]
     pub(super) fn note(&mut self, node: NodeId) {
         let is_known = match &self.0 {
             Kept::Few { .. } => self.contains(&node),
@@ -198,15 +204,18 @@ impl Nodes {
                 nodes[usize::from(*count)] = node;
                 *count += 1;
             }
-            Kept::Few { nodes, .. } => {
-                let nodes: Vec<NodeId> = nodes.iter().copied().chain([node]).collect();
-                let set = nodes.iter().copied().collect();
-                self.0 = Kept::Many(Box::new((nodes, set)));
-            }
-            Kept::Many(many) => {
-                many.0.push(node);
-                many.1.insert(node);
-            }
+            _ => self.push_on_heap(node),
+        }
+    }
+
+    #[inline(never)]
+    fn push_on_heap(&mut self, node: NodeId) {
+        if let Kept::Few { .. } = self.0 {
+            self.0 = Kept::Many(Box::new((self.to_vec(), self.iter().copied().collect())));
+        }
+        if let Kept::Many(many) = &mut self.0 {
+            many.0.push(node);
+            many.1.insert(node);
         }
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{Accepted, ChunkedLog, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation};
 use crate::{
-    action::{Command, KeyOperation},
+    action::Command,
     base::{NodeId, OperationId, RunPosition},
     check::Ledger,
     data::Version,
@@ -53,7 +53,6 @@ impl Recorder {
     #[inline]
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation, ledger: &Ledger) {
         match &fact.kind {
-            // Most facts are of these kinds, and mostly say nothing new of any operation.
             EventKind::Stored { .. } => {}
             EventKind::Sent { from, to, kind, op, .. } => {
                 if let Some(op) = op.filter(|_| tells_who_coordinates(*kind)) {
@@ -65,43 +64,51 @@ impl Recorder {
                     self.heard(op, *from);
                 }
             }
-            _ => self.follow(fact, simulation, ledger),
+            EventKind::Asked { .. } => self.asked(fact),
+            EventKind::Accepted { op, node, version } => {
+                self.accepted(*op, *node, version, fact.at, simulation)
+            }
+            EventKind::Answered { op, outcome } => self.answered(*op, outcome, fact.at, simulation, ledger),
+            _ => self.observe_rare(fact, simulation),
         }
     }
 
-    #[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
     #[inline(never)]
-    fn follow(&mut self, fact: &Fact, simulation: &Simulation, ledger: &Ledger) {
+    fn asked(&mut self, fact: &Fact) {
+        let EventKind::Asked { op, client, node, key, level, required, ref action } = fact.kind else {
+            return;
+        };
+        self.waiting += 1;
+        let invoked = self.point(fact.at);
+        self.history.revision += 1;
+        self.history.operations.push_with(|| RunOperation {
+            op,
+            client,
+            key,
+            act: action.clone(),
+            level,
+            required,
+            invoked,
+            returned: None,
+            answer: None,
+            contacts: Nodes::of(node),
+            coordinator: None,
+            asked: Nodes::default(),
+            answered: Nodes::default(),
+            accepted: None,
+            staleness: None,
+        });
+    }
+
+    #[inline(never)]
+    fn observe_rare(&mut self, fact: &Fact, simulation: &Simulation) {
         let at = fact.at;
         match &fact.kind {
-            EventKind::Asked { op, client, node, key, level, required, action: act } => {
-                self.waiting += 1;
-                let invoked = self.point(at);
-                self.history.revision += 1;
-                self.history.operations.push(RunOperation {
-                    op: *op,
-                    client: *client,
-                    key: *key,
-                    act: Arc::clone(act),
-                    level: *level,
-                    required: *required,
-                    invoked,
-                    returned: None,
-                    answer: None,
-                    contacts: Nodes::of(*node),
-                    coordinator: None,
-                    asked: Nodes::default(),
-                    answered: Nodes::default(),
-                    accepted: None,
-                    staleness: None,
-                });
-            }
             EventKind::Redirected { op, to, .. } => {
                 if let Some(operation) = self.find(*op) {
                     operation.contacts.push(*to);
                 }
             }
-            EventKind::Accepted { op, node, version } => self.accepted(*op, *node, version, at, simulation),
             // Its own write waits for what must come before it: the coordinator does not count yet.
             EventKind::HeldBack { node, write, .. } => {
                 if let Some(operation) = self.last_accepted.and_then(|op| self.find(op))
@@ -122,7 +129,6 @@ impl Recorder {
                     operation.answered.note(*node);
                 }
             }
-            EventKind::Answered { op, outcome } => self.answered(*op, outcome, at, simulation, ledger),
             EventKind::PartitionStarted { id } => {
                 let standing = simulation.partitions().active().iter().find(|partition| partition.id == *id);
                 if let Some(partition) = standing {
@@ -183,6 +189,7 @@ impl Recorder {
         }
     }
 
+    #[inline(never)]
     fn accepted(
         &mut self,
         op: OperationId,
@@ -218,7 +225,7 @@ impl Recorder {
             return;
         }
         // A coordinator reads what it holds itself before it asks others.
-        let reads = first && *operation.act == KeyOperation::Read;
+        let reads = first && operation.act.is_read();
         if reads && simulation.is_owner(from, operation.key) {
             operation.asked.note(from);
             operation.answered.note(from);
@@ -226,6 +233,7 @@ impl Recorder {
         operation.asked.note(to);
     }
 
+    #[inline(never)]
     fn answered(
         &mut self,
         op: OperationId,
@@ -236,7 +244,7 @@ impl Recorder {
     ) {
         self.waiting = self.waiting.saturating_sub(1);
         let returned = self.point(at);
-        let of_equals = simulation.settings().protocol.has_no_leader();
+        let of_equals = simulation.settings().leaderless().is_some();
         let Some(operation) = self.find(op) else { return };
         operation.returned = Some(returned);
         operation.answer = Some(outcome.clone());
@@ -246,7 +254,7 @@ impl Recorder {
             let contact = operation.contacts.last().copied();
             operation.coordinator = operation.coordinator.or(contact);
             if let Some(node) = operation.coordinator {
-                operation.asked.note(node);
+                operation.asked = Nodes::of(node);
                 operation.answered.note(node);
             }
         }

@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use super::chunked_log::{ChunkedLog, Nodes};
 use crate::{
-    action::{Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee},
+    action::{Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee, SharedOperation},
     base::{ClientId, KeyId, NodeId, OperationId, PartitionId, RunPosition, WriteId},
     check::{Anomalies, Anomaly, AnomalyKind, Staleness, history},
     data::Version,
@@ -28,7 +28,7 @@ pub struct RunOperation {
     pub op: OperationId,
     pub client: ClientId,
     pub key: KeyId,
-    pub act: Arc<KeyOperation>,
+    pub act: SharedOperation,
     pub level: ConsistencyLevel,
     /// How many replicas had to answer.
     pub required: u16,

@@ -274,7 +274,7 @@ impl LeaderlessReplica {
             // The sender gets no acknowledgement, as if the network had lost the rejected versions.
             return false;
         }
-        if !self.held_back.is_empty() || !has_no_dependencies(held) {
+        if self.holds_back() || !has_no_dependencies(held) {
             return self.apply_causally(key, held, ctx);
         }
         merge_into_store(key, held, ctx);

@@ -66,13 +66,6 @@ impl ReplicaProtocol for LeaderlessReplica {
         }
     }
 
-    /// Most acknowledgements come after the client has its answer.
-    fn ignores(&self, body: &ProtocolMessage) -> bool {
-        let ProtocolMessage::Leaderless(Message::WriteAck { op, .. }) = body else { return false };
-        let Self { pending_writes, retransmissions, hints, .. } = self;
-        !(pending_writes.contains(*op) || retransmissions.contains(*op) || hints.candidates.contains(*op))
-    }
-
     fn on_timer(&mut self, timer: Timer, ctx: &mut ReplicaContext) {
         match timer {
             Timer::Retransmit { op, .. } => self.retransmit(op, ctx),

@@ -148,8 +148,12 @@ impl MessageInfo for LeaderlessMessage {
     fn carries_write(&self, write: &Version) -> bool {
         self.contents().any(|(key, held)| key == Some(write.key) && held.contains(write))
     }
+}
 
-    fn sender_state(&self) -> MessageContents<'_> {
+impl LeaderlessMessage {
+    /// What the message reveals about the sender's data. Answers refer to the request by its [`CorrelationId`].
+    #[inline]
+    pub(crate) fn sender_state(&self) -> MessageContents<'_> {
         match self {
             Self::Write { key, held, .. } | Self::Repair { key, held, .. } | Self::Hint { key, held, .. } => {
                 MessageContents::OneKey(*key, held)
@@ -170,9 +174,7 @@ impl MessageInfo for LeaderlessMessage {
             }
         }
     }
-}
 
-impl LeaderlessMessage {
     /// The data that the receiver would store or return, with its key if the message names it.
     fn contents(&self) -> impl Iterator<Item = (Option<KeyId>, &KeyState)> {
         let (one, many) = match self {

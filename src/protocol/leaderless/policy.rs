@@ -38,6 +38,13 @@ pub struct LeaderlessPolicy {
     pub durability: Durability,
 }
 
+impl LeaderlessPolicy {
+    /// True if a read asks all replicas to repair them, even where its coordinator alone is enough.
+    pub(crate) fn repairs_every_read(&self) -> bool {
+        self.read_repair != ReadRepair::Off && self.asks == ReadTargets::All
+    }
+}
+
 impl ProtocolPolicy for LeaderlessPolicy {
     fn has_no_leader(&self) -> bool {
         true

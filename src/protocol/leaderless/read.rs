@@ -23,7 +23,7 @@ use super::{
     tombstones::is_purgeable,
 };
 use crate::{
-    action::{CountedReplicas, Protocol, ReadRepair, ReadTargets, SpeculationDelay},
+    action::{CountedReplicas, LeaderlessPolicy, Protocol, ReadRepair, ReadTargets, SpeculationDelay},
     base::{KeyId, NodeId, OperationId, SimDuration},
     data::KeyState,
 };
@@ -36,7 +36,8 @@ impl LeaderlessReplica {
         let ClientRequest { op, cause, key, block_for, client, .. } = *request;
         let protocol = &ctx.inputs.settings.protocol;
         let asks = protocol.read_targets().unwrap_or_default();
-        if !(protocol.has_read_repair() && asks == ReadTargets::All) && is_enough_alone(request, ctx) {
+        let repairs = ctx.inputs.settings.leaderless().is_some_and(LeaderlessPolicy::repairs_every_read);
+        if !repairs && is_enough_alone(request, ctx) {
             let found = self.visible_state(key, ctx).into_owned();
             return reply(op, client, OperationOutcome::Found(found), ctx);
         }

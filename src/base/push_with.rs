@@ -1,0 +1,13 @@
+//! Appends large items to lists without a copy.
+
+pub(crate) trait PushWith<T> {
+    /// Makes room first, so that the item is built in place. `push` builds it on the stack and then copies it.
+    fn push_with(&mut self, item: impl FnOnce() -> T);
+}
+
+impl<T> PushWith<T> for Vec<T> {
+    #[inline]
+    fn push_with(&mut self, item: impl FnOnce() -> T) {
+        self.extend(std::iter::once_with(item));
+    }
+}

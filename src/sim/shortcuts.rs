@@ -1,0 +1,156 @@
+//! The most frequent steps of leaderless replication, done in place: without a request, a list of outputs and a table of open
+//! operations. Each gives the same facts and the same state as the general way; `tests.rs` compares them.
+//!
+//! ```text
+//! a read at ONE      the coordinator answers from its own copy
+//! a write at ONE     the coordinator stores it, answers, and sends it to the other replicas
+//! a write arrives    the replica stores it and acknowledges
+//! a late ack         nothing happens
+//! ```
+
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use super::{EventKind, NetworkMessage, OperationOutcome, Simulation, message::MessageSummary};
+use crate::{
+    action::{
+        CausalContext, CountedReplicas, KeyOperation, LeaderlessPolicy, RequiredResponses, WritePropagation,
+    },
+    base::{ClientId, KeyId, NodeId, OperationId},
+    data::{ClockKind, KeyState, MergeOutcome, Value, Version},
+    protocol::{CorrelationId, MessageKind, ProtocolMessage, leaderless::LeaderlessMessage},
+};
+
+impl Simulation {
+    /// The rules, if shortcuts may apply. Logical clocks count every message, so they need the general way.
+    #[inline]
+    fn plain_policy(&self) -> Option<&LeaderlessPolicy> {
+        #[cfg(test)]
+        if self.injected_bug.is_some() {
+            return None;
+        }
+        self.settings.leaderless().filter(|_| self.settings.clocks == ClockKind::Physical)
+    }
+
+    /// Performs an operation for which its coordinator is enough. Returns false if it needs the general way.
+    #[inline]
+    pub(super) fn answer_at_once(
+        &mut self,
+        (op, cause): (OperationId, u64),
+        (client, node, key): (ClientId, NodeId, KeyId),
+        action: &KeyOperation,
+        block_for: RequiredResponses,
+    ) -> bool {
+        let Some(policy) = self.plain_policy() else { return false };
+        let is_enough = block_for == RequiredResponses { count: 1, counted: CountedReplicas::All }
+            && self.is_up(node)
+            && self.is_owner(node, key)
+            && self.clients[client.index()].policy.guarantees.is_empty();
+        let (conflicts, replica) =
+            (self.settings.conflict_resolution(key), &self.nodes[node.index()].replica);
+        match action {
+            KeyOperation::Read
+                if is_enough && policy.tombstones.is_none() && !policy.repairs_every_read() =>
+            {
+                let (found, session) = (replica.held(key).clone(), &mut self.clients[client.index()].session);
+                session.observe_clock(replica.last_timestamp());
+                session.record_read(key, &found, conflicts);
+                self.record_with(|| EventKind::Answered { op, outcome: OperationOutcome::Found(found) });
+            }
+            KeyOperation::Write { value, context, stamp: None }
+                if is_enough
+                    && conflicts.uses_timestamps()
+                    && !value.is_tombstone()
+                    && policy.hints.is_none()
+                    && policy.retransmit.is_none()
+                    && self.settings.propagation == WritePropagation::Direct
+                    && self.waiting_operations == 0
+                    && !replica.leaderless().holds_back() =>
+            {
+                self.write_at_once((op, cause), (client, node, key), value, context);
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    #[inline(never)]
+    fn write_at_once(
+        &mut self,
+        (op, cause): (OperationId, u64),
+        (client, node, key): (ClientId, NodeId, KeyId),
+        value: &Value,
+        context: &CausalContext,
+    ) {
+        let (id, clock, nodes) = (self.next_write, self.clock(node), self.placement().nodes);
+        self.next_write.0 += 1;
+        let (replica, session) =
+            (&mut self.nodes[node.index()].replica, &mut self.clients[client.index()].session);
+        let seen = (*context != CausalContext::None).then(|| session.context_for(key, context));
+        let version = Arc::new(replica.next_plain_version((id, key, value.clone()), seen, clock, nodes));
+        session.observe_clock(version.stamp);
+        session.record_write(&version, self.settings.conflict_resolution(key));
+        self.record_with(|| EventKind::Accepted { op, node, version: Arc::clone(&version) });
+        let held = KeyState::One(version);
+        self.store_at_once(node, key, &held);
+        self.record_with(|| EventKind::Answered { op, outcome: OperationOutcome::Written(id) });
+        let mut others = std::mem::take(&mut self.receivers);
+        self.placement().list_owners(key, &mut others);
+        if self.tracks_knowledge && others.len() > 1 {
+            self.nodes[node.index()].knowledge.record_request((CorrelationId::Op(op), key, &held));
+        }
+        let label = MessageSummary { kind: MessageKind::Write, carries: Some(id), op: Some(op) };
+        for to in others.iter().copied().filter(|to| *to != node) {
+            let write = || {
+                LeaderlessMessage::Write { op, key, held: held.clone(), attempt: 0, instead_of: None }.into()
+            };
+            self.transmit((node, to, None), label, (cause, 0), write);
+        }
+        self.receivers = others;
+    }
+
+    /// Handles a delivered message. Returns false if it needs the general way.
+    #[inline]
+    pub(super) fn handle_at_once(&mut self, message: &NetworkMessage) -> bool {
+        let &NetworkMessage { from, to, cause, .. } = message;
+        let (ProtocolMessage::Leaderless(body), Some(_)) = (&message.body, self.plain_policy()) else {
+            return false;
+        };
+        let replica = self.nodes[to.index()].replica.leaderless();
+        let is_plain = |version: &Version| version.dependencies.is_none() && !version.value.is_tombstone();
+        match *body {
+            LeaderlessMessage::WriteAck { op, .. } => !replica.awaits_acks(op),
+            LeaderlessMessage::Write { op, key, ref held, attempt, instead_of: None }
+                if matches!(held, KeyState::One(version) if is_plain(version))
+                    && !replica.holds_back()
+                    && self.waiting_operations == 0
+                    && self.is_owner(to, key) =>
+            {
+                self.store_at_once(to, key, held);
+                let label = MessageSummary { kind: MessageKind::WriteAck, carries: None, op: Some(op) };
+                let ack = || LeaderlessMessage::WriteAck { op, attempt }.into();
+                self.transmit((to, from, None), label, (cause, attempt), ack);
+                true
+            }
+            _ => false,
+        }
+    }
+
+    /// Merges a single version into a replica's store.
+    fn store_at_once(&mut self, node: NodeId, key: KeyId, held: &KeyState) {
+        let KeyState::One(version) = held else { return };
+        let (write, replica) = (version.id, &mut self.nodes[node.index()].replica);
+        match replica.merge(key, held, self.settings.conflict_resolution(key)) {
+            MergeOutcome::Unchanged => {}
+            MergeOutcome::Rejected { winner, relation } => {
+                self.record(EventKind::Rejected { node, key, write, winner, relation });
+            }
+            MergeOutcome::Stored { over } => {
+                let content = replica.held(key).digest();
+                self.record_with(|| EventKind::Stored { node, key, write, content, over });
+            }
+        }
+    }
+}
