@@ -13,6 +13,7 @@
 
 mod command_log;
 mod keyframes;
+mod replay;
 mod rewrite;
 mod travel;
 

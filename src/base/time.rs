@@ -25,6 +25,18 @@ pub struct RunPosition {
     pub at: SimTime,
 }
 
+impl RunPosition {
+    /// The position after every event at `at`.
+    pub const fn end_of_instant(at: SimTime) -> Self {
+        Self { step: u64::MAX, at }
+    }
+
+    /// A key that orders by time first. Positions of different lines agree in their times only.
+    pub const fn by_time(self) -> (SimTime, u64) {
+        (self.at, self.step)
+    }
+}
+
 impl SimDuration {
     pub const ZERO: Self = Self(0);
 

@@ -54,11 +54,8 @@ impl ExportedRun {
     pub fn from_snapshot(snapshot: &Snapshot, format: ExportFormat) -> Result<Self, ExportError> {
         let log = snapshot.command_log.first(snapshot.commands.0).map_err(ExportError::CannotReplay)?;
         let (scenario, seed) = (&snapshot.scenario, snapshot.seed);
-        let mut timeline = Timeline::from_log(Arc::clone(scenario), seed, log, snapshot.view.position);
-        Ok(Self::record(scenario, seed, format, |each| {
-            lab::replay(&mut timeline, each);
-            timeline
-        }))
+        let (timeline, end) = (Timeline::new(Arc::clone(scenario), seed), snapshot.view.position);
+        Ok(Self::record(scenario, seed, format, |each| lab::replay(timeline, (&log, end), each)))
     }
 
     /// `run` passes every fact to the recorder.

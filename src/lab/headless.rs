@@ -12,7 +12,7 @@ use crate::{
 };
 
 use super::{
-    ClockState, CommandSource, Laboratory, LaboratoryOptions, LaboratoryRequest, LessonPrompt,
+    ClockState, CommandSource, Laboratory, LaboratoryOptions, LaboratoryRequest, LessonPrompt, LoggedCommand,
     StaleReadAction, Timeline,
 };
 
@@ -156,16 +156,20 @@ fn claim_holds(step: usize, timeline: &Timeline) -> bool {
     claim.is_some_and(|claim| timeline.meets(claim))
 }
 
-/// Replays a line from its beginning to its end and passes every fact to `on_fact`.
-pub fn replay(timeline: &mut Timeline, on_fact: impl FnMut(&Timeline, &Fact)) {
-    let (end, mut facts) = (timeline.end(), FactFeed { delivered: 0, on_fact });
-    while timeline.position().step < end.step && timeline.step_within(end.at) {
+/// Replays a log up to `end` and passes every fact to `on_fact`.
+pub fn replay(
+    mut timeline: Timeline,
+    (log, end): (&[LoggedCommand], RunPosition),
+    on_fact: impl FnMut(&Timeline, &Fact),
+) -> Timeline {
+    let mut facts = FactFeed { delivered: 0, on_fact };
+    while timeline.replay_step(log, end) == Ok(true) {
         if timeline.position().step >= facts.delivered + DELIVERY_INTERVAL as u64 {
-            facts.deliver(timeline);
+            facts.deliver(&timeline);
         }
     }
-    timeline.rest_until(end.at);
-    facts.deliver(timeline);
+    facts.deliver(&timeline);
+    timeline
 }
 
 fn cut_off(timeline: &Timeline) -> Verdict {

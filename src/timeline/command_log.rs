@@ -15,15 +15,17 @@ use crate::{
 
 use super::keyframes::{FactJournal, Keyframe, Keyframes, RunState};
 
-/// A command and the position `at` which it was given.
-#[derive(Debug, Clone, PartialEq)]
+/// A command and the position `at` which it was given. A journal leaves out the fields that a replay finds again.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct LoggedCommand {
     pub at: RunPosition,
     /// The id of the next operation that was submitted.
+    #[serde(skip)]
     pub op: OperationId,
     pub command: Command,
     pub cause: CommandSource,
     /// True for an operation whose client still waited for an earlier answer.
+    #[serde(skip)]
     pub overlaps: bool,
 }
 
@@ -327,11 +329,6 @@ impl Timeline {
     #[must_use]
     pub fn restarted(&self) -> Self {
         Self::from_keyframe(self.seed, self.keyframes.get(0).clone())
-    }
-
-    /// A line with the log of an earlier run up to `end`. The playhead is at the beginning.
-    pub fn from_log(scenario: Arc<Scenario>, seed: Seed, log: Vec<LoggedCommand>, end: RunPosition) -> Self {
-        Self { log, end, ..Self::new(scenario, seed) }
     }
 
     /// Turns the future after `at` into a branch.

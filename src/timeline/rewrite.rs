@@ -12,6 +12,8 @@ use crate::base::{RunPosition, SimTime};
 #[derive(Debug)]
 pub struct TimelineRewrite {
     line: Timeline,
+    /// All commands of the new line.
+    log: Vec<LoggedCommand>,
     began: SimTime,
     /// The final position of the playhead.
     to: RunPosition,
@@ -31,13 +33,7 @@ pub enum RewriteKind {
 impl TimelineRewrite {
     /// Replays at most `steps` steps. True if more are left.
     pub fn advance(&mut self, steps: usize) -> bool {
-        for _ in 0..steps {
-            if self.line.position().step >= self.to.step || !self.line.step_within(self.to.at) {
-                self.line.rest_until(self.to.at);
-                return false;
-            }
-        }
-        true
+        (0..steps).all(|_| self.line.replay_step(&self.log, self.to) == Ok(true))
     }
 
     /// In percent of the simulated time.
@@ -49,11 +45,6 @@ impl TimelineRewrite {
     pub fn kind(&self) -> &RewriteKind {
         &self.kind
     }
-}
-
-/// The position after every event at `at`.
-fn end_of_instant(at: SimTime) -> RunPosition {
-    RunPosition { step: u64::MAX, at }
 }
 
 impl Timeline {
@@ -90,7 +81,7 @@ impl Timeline {
         };
         // Later events of the same instant are not replayed: they are still due.
         let present = self.position().at;
-        let to = if present > taken.at.at { end_of_instant(present) } else { taken.at };
+        let to = if present > taken.at.at { RunPosition::end_of_instant(present) } else { taken.at };
         let log = self.log[..self.cursor - 1].to_vec();
         Ok(self.rewrite_from(taken.at.step, log, to, RewriteKind::Undone(taken)))
     }
@@ -99,7 +90,7 @@ impl Timeline {
         let back = self.undone.last().cloned().ok_or(CannotTravel::NothingToRedo)?;
         let present = self.position().at;
         let to = if present > back.at.at {
-            end_of_instant(present)
+            RunPosition::end_of_instant(present)
         } else {
             RunPosition { step: back.at.step + 1, ..back.at }
         };
@@ -128,8 +119,8 @@ impl Timeline {
 
     /// A branch as a separate line, at a position before the two separate.
     pub fn branch(&self, index: usize) -> Option<Self> {
-        let TimelineRewrite { line, to: end, .. } = self.prepare_switch(index).ok()?;
-        Some(Self { end, ..line })
+        let TimelineRewrite { line, log, to: end, .. } = self.prepare_switch(index).ok()?;
+        Some(Self { log, end, ..line })
     }
 
     /// Prepares a line that shares its first `parted` steps with this one. Its playhead is somewhere in them.
@@ -143,16 +134,14 @@ impl Timeline {
         let mut keyframes = self.keyframes.clone();
         keyframes.truncate_after(parted);
         let mut line = Self {
-            log,
             journal: self.journal.until(parted),
             journal_end: self.journal_end.min(parted),
-            max_commands: self.max_commands,
             ..Self::from_keyframe(self.seed, keyframes.get(0).clone())
         };
         line.keyframes = keyframes;
         line.load(line.keyframes.index_at_step(parted), parted);
-        line.end = line.position();
-        TimelineRewrite { began: line.position().at, line, to, kind }
+        (line.log, line.end) = (log[..line.cursor].to_vec(), line.position());
+        TimelineRewrite { began: line.position().at, line, log, to, kind }
     }
 
     /// Replaces this line by a completed rewrite.
@@ -180,16 +169,9 @@ impl Timeline {
             }
         }
         let (branches, generation) = (std::mem::take(&mut self.branches), self.generation + 1);
-        let Self { pruned_commands, first_change, .. } = *self;
-        *self = Self {
-            undone,
-            branches,
-            generation,
-            anomalies_at_end: None,
-            pruned_commands,
-            first_change,
-            ..line
-        };
+        let Self { max_commands, pruned_commands, first_change, .. } = *self;
+        let line = Self { anomalies_at_end: None, max_commands, pruned_commands, first_change, ..line };
+        *self = Self { undone, branches, generation, ..line };
         kind
     }
 }

@@ -9,8 +9,8 @@ use ratatui::{
 };
 
 use crate::{
-    base::{KeyId, SimDuration, SimTime},
-    lab::{LessonPrompt, RunPlayback, RunReport, Snapshot, Timeline, paused_snapshot},
+    base::{KeyId, RunPosition, SimDuration, SimTime},
+    lab::{LessonPrompt, RunReport, Snapshot, Timeline, paused_snapshot},
     terminal::theme::{Glyphs, Theme},
 };
 
@@ -102,7 +102,7 @@ pub struct Animation<'a> {
 
 struct AnimationRenderer<'a, F> {
     animation: Animation<'a>,
-    playback: RunPlayback,
+    playback: Timeline,
     run_time: SimTime,
     /// The time since the animation began.
     film_time: Duration,
@@ -119,7 +119,7 @@ impl<'a> Animation<'a> {
         let texts: Vec<_> =
             texts.filter(|(at, said)| (from..=to).contains(&at.at) && said.text().is_some()).collect();
         let rows = texts.iter().map(|(_, said)| self.options.prompt_rows(said)).max().unwrap_or(0);
-        let playback = RunPlayback::of(&self.report.timeline);
+        let playback = self.report.timeline.restarted();
         let film_time = Duration::ZERO;
         let mut renderer =
             AnimationRenderer { animation: self, playback, run_time: from, film_time, rows, on_frame };
@@ -128,7 +128,7 @@ impl<'a> Animation<'a> {
         }
         for (at, said) in texts {
             renderer.play_until(at.at);
-            renderer.playback.advance_to(*at);
+            renderer.playback.replay_to(&self.report.timeline, *at);
             renderer.emit_frame(Some(said));
         }
         renderer.play_until(to);
@@ -153,13 +153,13 @@ impl<'a, F: FnMut(AnimationFrame<'a>)> AnimationRenderer<'a, F> {
     }
 
     fn show(&mut self, at: SimTime) {
-        self.playback.advance_to_time(at);
+        self.playback.replay_to(&self.animation.report.timeline, RunPosition::end_of_instant(at));
         self.emit_frame(None);
     }
 
     fn emit_frame(&mut self, said: Option<&'a LessonPrompt>) {
         let Animation { focus, options, .. } = self.animation;
-        let timeline = self.playback.timeline();
+        let timeline = &self.playback;
         let picture = render_picture(timeline, focus, options, (said, self.rows));
         let (caption, converged) = (said.and_then(LessonPrompt::text), timeline.simulation().converged());
         (self.on_frame)(AnimationFrame { at: self.film_time, picture, caption, converged });
@@ -177,7 +177,7 @@ mod tests {
     use super::*;
     use crate::{
         base::SimTime,
-        lab::{self, RunPlayback},
+        lab,
         scenario::{Scenario, builtin_presets},
         terminal::theme::{ColourDepth, ThemeKind, UNICODE},
         tui::tests::every,
@@ -191,10 +191,10 @@ mod tests {
             let report = lab::run(&scenario, scenario.seed, |_, _| {});
             let mut finished = report.timeline;
             let middle = SimTime(finished.end().at.0.min(20_000_000_000) / 2);
-            let mut then = RunPlayback::of(&finished);
-            then.advance_to_time(middle);
+            let mut then = finished.restarted();
+            then.replay_to(&finished, RunPosition::end_of_instant(middle));
             finished.seek_time(middle);
-            assert_eq!(then.timeline().position(), finished.position(), "{name}");
+            assert_eq!(then.position(), finished.position(), "{name}");
             for view in View::ALL
                 .into_iter()
                 .filter(|view| !matches!(view, View::Events | View::Knobs | View::Compare))
@@ -207,7 +207,7 @@ mod tests {
                     layout: ClusterLayout::Grid,
                     big: Toggle::Off,
                 };
-                let picture = render_picture(then.timeline(), scenario.focus, look, (None, 0));
+                let picture = render_picture(&then, scenario.focus, look, (None, 0));
                 let text = buffer_text(&picture);
                 for key in ["PAST", "PAUSED", "Tab", "Esc", "Enter", "heals", "next: ", "›"] {
                     assert!(!text.contains(key), "{name}, {}: {key}\n{text}", view.name());

@@ -6,7 +6,7 @@ use crate::{
     base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimTime},
     classroom::{course::lesson_name, participants::AnswerState},
     lab::{
-        self, EventLine, LessonPrompt, Narrator, RunLink, RunPlayback, RunReport, Snapshot, StepFocus,
+        self, EventLine, LessonPrompt, Narrator, RunLink, RunReport, Snapshot, SnapshotSeries, StepFocus,
         outcome,
     },
     scenario::{PredictionChoice, Scenario, StepAction, file::Lesson},
@@ -98,19 +98,15 @@ pub enum RunMoment {
 }
 
 impl RunMoment {
-    pub fn time(self) -> SimTime {
+    pub fn position(self) -> RunPosition {
         match self {
-            Self::At(position) => position.at,
-            Self::By(time) => time,
+            Self::At(position) => position,
+            Self::By(time) => RunPosition::end_of_instant(time),
         }
     }
 
-    /// True if the run has reached this position at that moment.
-    pub fn is_after(self, at: RunPosition) -> bool {
-        match self {
-            Self::At(position) => position >= at,
-            Self::By(time) => time >= at.at,
-        }
+    pub fn time(self) -> SimTime {
+        self.position().at
     }
 }
 
@@ -187,18 +183,15 @@ impl HandoutContent {
         moments: &[RunMoment],
         mut visit: impl FnMut(&Snapshot, Option<(ClientId, NodeId)>),
     ) {
-        let mut run = RunPlayback::of(&self.report.timeline);
+        let (mut run, mut snapshots) = (self.report.timeline.restarted(), SnapshotSeries::default());
         for moment in moments {
-            match moment {
-                RunMoment::At(position) => run.advance_to(*position),
-                RunMoment::By(time) => run.advance_to_time(*time),
-            }
-            let position = run.timeline().position();
+            run.replay_to(&self.report.timeline, moment.position());
+            let position = run.position();
             let question = self.question_at(position);
             let step = self.report.step_positions.partition_point(|done| *done < position);
             let focus = self.focus_by_step.get(question.unwrap_or(step)).or(self.focus_by_step.last());
             let (key, request) = focus.copied().unwrap_or((self.scenario().focus, None));
-            let mut snapshot = run.snapshot_at_playhead(key);
+            let mut snapshot = snapshots.take(&run, key);
             if let Some(step) = question {
                 self.hide_answers(&mut snapshot, step);
             }
@@ -214,11 +207,10 @@ impl HandoutContent {
                 if *text == line.text && *at == line.at)
         })?;
         let (change, (key, _)) = (StepFocus::of(self.scenario(), step).comparison?, self.focus_by_step[step]);
-        let mut run = RunPlayback::of(&self.report.timeline);
-        run.advance_to(line.at);
-        let comparison = Some(Arc::new(run.compare(change, key)?));
-        let mut snapshot = run.snapshot_at_playhead(key);
-        snapshot.comparison = comparison;
+        let mut run = self.report.timeline.restarted();
+        run.replay_to(&self.report.timeline, line.at);
+        let mut snapshot = lab::paused_snapshot(&run, key, None, None);
+        snapshot.comparison = Some(Arc::new(lab::paused_comparison(&run, change, key)?));
         Some(snapshot)
     }
 
@@ -273,10 +265,10 @@ impl HandoutContent {
         let after = question_step + 1;
         let steps = self.scenario().script.iter().zip(&self.report.step_positions).enumerate().skip(after);
         let mut steps = steps.take_while(|(_, (step, _))| !matches!(step.action, StepAction::Predict { .. }));
-        let mut run = RunPlayback::of(&self.report.timeline);
+        let (mut run, mut snapshots) = (self.report.timeline.restarted(), SnapshotSeries::default());
         let found = steps.find_map(|(step, (_, at))| {
-            run.advance_to(*at);
-            let mut snapshot = run.snapshot_at_playhead(self.scenario().focus);
+            run.replay_to(&self.report.timeline, *at);
+            let mut snapshot = snapshots.take(&run, self.scenario().focus);
             snapshot.script.next = step + 1;
             snapshot.script.judged = self.report.judged.iter().find(|(judge, _)| *judge == step).cloned();
             outcome(&snapshot, after).map(|answer| (answer, step, *at))

@@ -18,10 +18,7 @@ pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> 
     let times: Vec<SimTime> = marks.iter().map(|mark| mark.time()).collect();
     let events = content.events.iter().map(|event| event.at.at).chain([SimTime::ZERO]);
     marks.extend(events.filter(|at| times.binary_search(at).is_err()).map(RunMoment::By));
-    marks.sort_by_key(|mark| match mark {
-        RunMoment::At(position) => (position.at, position.step),
-        RunMoment::By(time) => (*time, u64::MAX),
-    });
+    marks.sort_by_key(|mark| mark.position().by_time());
     marks.dedup();
     let end = marks.last().copied();
     let mut moments: Vec<RunMoment> = Vec::new();

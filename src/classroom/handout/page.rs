@@ -110,7 +110,7 @@ impl<'a> HandoutPage<'a> {
 
     /// The first frame that shows this position.
     fn frame_index(&self, at: RunPosition) -> usize {
-        let first = self.moments.partition_point(|moment| !moment.is_after(at));
+        let first = self.moments.partition_point(|moment| moment.position().by_time() < at.by_time());
         first.min(self.moments.len().saturating_sub(1))
     }
 

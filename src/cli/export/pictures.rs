@@ -4,7 +4,7 @@
 use ratatui::{buffer::Buffer, layout::Size};
 
 use crate::{
-    base::{KeyId, Seed, SimDuration, SimTime},
+    base::{KeyId, RunPosition, Seed, SimDuration, SimTime},
     cli::{
         args::{ExportArgs, ThemeArg},
         given::{export_error, load, parse_time},
@@ -12,7 +12,7 @@ use crate::{
         output::{ConsoleOutput, EXIT_REFUSED},
     },
     export::ExportError,
-    lab::{self, RunPlayback, RunReport, Timeline},
+    lab::{self, RunReport, Timeline},
     scenario::{Scenario, problem::quoted},
     terminal::{
         cast::{AsciicastVersion, AsciicastWriter},
@@ -99,12 +99,12 @@ pub(super) fn export_svg(args: &ExportArgs, out: &mut ConsoleOutput) -> u8 {
 
 fn still_svg(export: &PictureExport) -> String {
     let PictureExport { report, options, focus, at, .. } = export;
-    let mut run = RunPlayback::of(&report.timeline);
-    run.advance_to_time(*at);
-    let here = run.timeline().position();
+    let mut run = report.timeline.restarted();
+    run.replay_to(&report.timeline, RunPosition::end_of_instant(*at));
+    let here = run.position();
     let prompt = report.said.iter().rfind(|(at, _)| *at == here).map(|(_, prompt)| prompt);
     let rows = prompt.map_or(0, |prompt| options.prompt_rows(prompt));
-    let buffer = render_picture(run.timeline(), *focus, *options, (prompt, rows));
+    let buffer = render_picture(&run, *focus, *options, (prompt, rows));
     let title = format!("laggard: {}, {} at {}", export.title(), options.view.name(), here.at);
     svg(&buffer, options.theme.kind(), &title)
 }

@@ -5,10 +5,9 @@ use std::{sync::Arc, task::Poll};
 
 use crate::{
     action::{Command, WorkloadSwitch},
-    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId},
+    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimDuration, SimTime, WriteId},
     check::{Anomaly, AnomalyKind, Ledger},
     lab::{Timeline, freshness::conflicts_in},
-    scenario::Scenario,
     sim::{EventKind, Fact, Simulation},
 };
 
@@ -59,11 +58,6 @@ impl SimulationFork {
     pub(super) fn of(timeline: &Timeline) -> Self {
         let (simulation, ledger) = (timeline.simulation().clone(), timeline.ledger().clone());
         Self { simulation, ledger, facts: Vec::new() }
-    }
-
-    pub(super) fn from_the_beginning(scenario: Arc<Scenario>, seed: Seed) -> Self {
-        let simulation = Simulation::new(scenario, seed);
-        Self { ledger: Ledger::new(&simulation), simulation, facts: Vec::new() }
     }
 
     /// Performs the next step if it is due by `limit`.

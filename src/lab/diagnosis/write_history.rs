@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use super::repair_attempt::{BlindOverwrite, DiagnosisSubject, SimulationFork};
+use super::repair_attempt::{BlindOverwrite, DiagnosisSubject};
 use crate::{
     base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimTime, WriteId},
     data::Version,
@@ -56,39 +56,32 @@ impl WriteHistory {
         if timeline.pruned().is_some() {
             return None;
         }
-        let mut version = None;
-        replay(timeline, |copy| {
-            version = find_version(copy, write);
-            version.is_none()
-        });
-        let mut observer = WriteObserver::new(version?, timeline.simulation().node_ids().count());
-        replay(timeline, |copy| {
-            observer.observe_step(copy);
-            true
+        let version = replay(timeline, |simulation, facts| find_version(simulation, facts, write))?;
+        let mut observer = WriteObserver::new(version, timeline.simulation().node_ids().count());
+        replay(timeline, |simulation, facts| {
+            observer.observe_step(simulation, facts);
+            None::<()>
         });
         Some(observer.finish(timeline))
     }
 }
 
-/// Calls `goes_on` at the beginning and after each step up to the playhead, until it returns false.
-fn replay(timeline: &Timeline, mut goes_on: impl FnMut(&SimulationFork) -> bool) {
-    let scenario = Arc::clone(timeline.simulation().scenario());
-    let mut copy = SimulationFork::from_the_beginning(scenario, timeline.seed());
-    while goes_on(&copy) && copy.simulation.position().step < timeline.position().step {
-        if let Some(logged) = timeline.logged_at(copy.simulation.position().step + 1) {
-            copy.simulation.advance_clock(logged.at.at);
-            copy.apply(&logged.command);
-        } else if !copy.step(timeline.position().at) {
-            break;
+/// Calls `find` at the beginning and with the facts of each step up to the playhead, until it has a result.
+fn replay<T>(line: &Timeline, mut find: impl FnMut(&Simulation, &[&Fact]) -> Option<T>) -> Option<T> {
+    let (mut run, mut seen) = (line.restarted(), 0);
+    loop {
+        let mut facts: Vec<_> = run.journal().facts().rev().take_while(|fact| fact.at.step > seen).collect();
+        facts.reverse();
+        let found = find(run.simulation(), &facts);
+        seen = run.position().step;
+        if found.is_some() || run.replay_step(line.log(), line.position()) != Ok(true) {
+            return found;
         }
     }
 }
 
 /// The version of a write that the last step accepted, or of an initial value.
-fn find_version(
-    SimulationFork { simulation, facts, .. }: &SimulationFork,
-    write: WriteId,
-) -> Option<Arc<Version>> {
+fn find_version(simulation: &Simulation, facts: &[&Fact], write: WriteId) -> Option<Arc<Version>> {
     if simulation.position().step == 0 {
         let copies = simulation.key_ids().flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
         let mut versions = copies.flat_map(|(node, key)| simulation.held(node, key).all_versions());
@@ -116,7 +109,7 @@ impl WriteObserver {
         }
     }
 
-    fn observe_step(&mut self, SimulationFork { simulation, facts, .. }: &SimulationFork) {
+    fn observe_step(&mut self, simulation: &Simulation, facts: &[&Fact]) {
         if simulation.position().step == 0 {
             self.holds = simulation.node_ids().map(|node| self.is_held(simulation, node)).collect();
         }

@@ -11,10 +11,9 @@ use thiserror::Error;
 
 use super::json_patch::{self, JsonChange};
 use crate::{
-    action::Command,
     base::{RunPosition, Seed, SimDuration},
     scenario::{Scenario, ScriptStep, StepAction, StepTiming, file::to_inline_yaml},
-    timeline::{CommandSource, LoggedCommand},
+    timeline::LoggedCommand,
 };
 
 /// The same seed and commands give the same run only in the same version.
@@ -25,7 +24,7 @@ pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 pub(super) enum JournalRecord {
     /// The first line.
     Start(JournalHeader),
-    Command(JournalCommand),
+    Command(LoggedCommand),
     /// After an undo or a new branch, only this number of the commands so far remain.
     Keep(usize),
     /// The run has come this far.
@@ -41,13 +40,6 @@ pub(super) struct JournalHeader {
     /// The whole text, because its file may change.
     pub(super) preset: Arc<str>,
     seed: u64,
-}
-
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub(in crate::lab) struct JournalCommand {
-    pub(in crate::lab) at: RunPosition,
-    pub(in crate::lab) command: Command,
-    pub(in crate::lab) cause: CommandSource,
 }
 
 /// The parts of a session beside its commands.
@@ -68,7 +60,7 @@ pub enum StatePart {
 pub struct SavedRun {
     /// With the seed of the run.
     pub scenario: Arc<Scenario>,
-    pub(in crate::lab) commands: Vec<JournalCommand>,
+    pub(in crate::lab) commands: Vec<LoggedCommand>,
     pub(in crate::lab) end: RunPosition,
     /// An object with a field for each [`StatePart`].
     pub(super) state: Json,
@@ -105,10 +97,6 @@ impl JournalRecord {
     pub(super) fn start(scenario: &Scenario, seed: Seed) -> Self {
         let (title, preset) = (scenario.title.clone(), Arc::clone(&scenario.text));
         Self::Start(JournalHeader { version: VERSION.into(), title, preset, seed: seed.0 })
-    }
-
-    pub(super) fn command(LoggedCommand { at, command, cause, .. }: &LoggedCommand) -> Self {
-        Self::Command(JournalCommand { at: *at, command: command.clone(), cause: cause.clone() })
     }
 
     pub(super) fn append_to(&self, text: &mut String) {
@@ -154,7 +142,7 @@ pub fn encode_journal(scenario: &Scenario, seed: Seed, log: &[LoggedCommand], en
     let mut text = String::new();
     JournalRecord::start(scenario, seed).append_to(&mut text);
     for logged in log {
-        JournalRecord::command(logged).append_to(&mut text);
+        JournalRecord::Command(logged.clone()).append_to(&mut text);
     }
     JournalRecord::End(end).append_to(&mut text);
     text
@@ -187,7 +175,7 @@ impl SavedRun {
 
     /// `None` if the record makes no sense here.
     fn apply(&mut self, record: JournalRecord) -> Option<()> {
-        let after = |last: &JournalCommand| RunPosition { step: last.at.step.saturating_add(1), ..last.at };
+        let after = |last: &LoggedCommand| RunPosition { step: last.at.step.saturating_add(1), ..last.at };
         match record {
             JournalRecord::Start(_) => return None,
             JournalRecord::Command(command) => {

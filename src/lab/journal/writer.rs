@@ -225,7 +225,7 @@ impl RunJournal {
         }
         let known = self.commands.saturating_sub(timeline.pruned_commands());
         for logged in timeline.log().iter().skip(known) {
-            self.push(&JournalRecord::command(logged));
+            self.push(&JournalRecord::Command(logged.clone()));
             self.commands += 1;
             self.end = RunPosition { step: logged.at.step + 1, ..logged.at };
             self.unanswered.extend(matches!(logged.command, Command::Submit(_)).then_some(logged.op));

@@ -99,8 +99,9 @@ impl Laboratory {
                 (what, rewrite.progress())
             }
             PendingReplay::Session(_, session) => ("as it was saved".into(), session.progress()),
-            PendingReplay::Journal(_, journal) => {
-                ("as it ended".into(), (journal.commands * 100 / journal.run.commands.len().max(1)) as u64)
+            PendingReplay::Journal(fresh, journal) => {
+                let given = fresh.timeline.pruned_commands() + fresh.timeline.log().len();
+                ("as it ended".into(), (given * 100 / journal.run.commands.len().max(1)) as u64)
             }
         };
         Some(format!("playing the session again {what}: {progress} %"))

@@ -2,10 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::{
-    base::RunPosition,
-    lab::{ClockState, GoalAttempt, SavedRun, StatePart, StatusMessage, script::RunTarget},
-};
+use crate::lab::{ClockState, GoalAttempt, SavedRun, StatePart, StatusMessage};
 
 use super::state::{JournalReplay, Laboratory, LaboratoryOptions, StaleReadAction, StoryProgress};
 
@@ -39,47 +36,35 @@ impl Laboratory {
         let mut fresh = Self::new(Arc::clone(&run.scenario), start);
         let story: StoryProgress = run.state(StatePart::Story).unwrap_or_default();
         fresh.goal_attempt = run.scenario.goal.clone().filter(|_| story.is_attempt).map(GoalAttempt::new);
-        (fresh, JournalReplay { run, story, commands: 0, steps: 0 })
+        (fresh, JournalReplay { run, story, steps: 0 })
     }
 
     /// Performs at most `steps` steps. Returns true if more are left.
     pub(super) fn advance_journal(&mut self, replay: &mut JournalReplay, steps: usize) -> bool {
-        // A step that was performed before an undo has a wrong number of events before it, but the right time.
-        let order = |position: RunPosition| (position.at, position.step);
+        let SavedRun { commands, end, .. } = &*replay.run;
         for _ in 0..steps {
             if let Some(attempt) = &mut self.goal_attempt {
                 attempt.check(&self.timeline);
             }
-            let command = replay.run.commands.get(replay.commands);
-            let until = command.map_or(replay.run.end, |command| command.at);
-            let step = replay.story.performed.get(replay.steps).filter(|(_, at)| order(*at) <= order(until));
-            let target = RunTarget::Moment(step.map_or(until, |(_, at)| *at));
-            match (step, command) {
-                _ if target.state(&self.timeline).is_none() => {
-                    target.advance(&mut self.timeline, target.limit());
-                }
-                (Some((step, _)), _) => {
+            // A step that was performed before an undo has a wrong number of events before it, but the right time.
+            let step =
+                replay.story.performed.get(replay.steps).filter(|(_, at)| at.by_time() <= end.by_time());
+            match (self.timeline.replay_step(commands, step.map_or(*end, |(_, at)| *at)), step) {
+                (Ok(true), _) => {}
+                (Ok(false), Some((step, _))) => {
                     self.repeat_performed_step(*step);
                     replay.steps += 1;
                 }
-                (None, Some(given)) => {
-                    let is_same_run = self.timeline.position() == given.at;
-                    if !is_same_run
-                        || self.timeline.apply(given.command.clone(), given.cause.clone()).is_err()
-                    {
-                        self.timeline.truncate_future();
-                        let why = format!(
-                            "the session ends early: its {} cannot be repeated",
-                            given.command.name()
-                        );
-                        self.notify(StatusMessage::SessionFailed(why));
-                        return false;
-                    }
-                    replay.commands += 1;
-                }
-                (None, None) => {
+                (Ok(false), None) => {
                     self.continue_script_at(replay.story.position);
                     self.notify(StatusMessage::Resumed(self.timeline.position().at));
+                    return false;
+                }
+                (Err(given), _) => {
+                    self.timeline.truncate_future();
+                    let why =
+                        format!("the session ends early: its {} cannot be repeated", given.command.name());
+                    self.notify(StatusMessage::SessionFailed(why));
                     return false;
                 }
             }

@@ -87,8 +87,7 @@ pub(super) enum PendingReplay {
 pub(super) struct JournalReplay {
     pub(super) run: Arc<SavedRun>,
     pub(super) story: StoryProgress,
-    /// The number of commands and of steps of the story that were repeated so far.
-    pub(super) commands: usize,
+    /// The number of steps of the story that were repeated so far.
     pub(super) steps: usize,
 }
 

@@ -60,7 +60,7 @@ impl Laboratory {
         let end = self.timeline.end().at;
         self.travel(|timeline| {
             timeline.seek_time(time.min(end));
-            timeline.check_reachable(RunPosition { step: u64::MAX, at: time })
+            timeline.check_reachable(RunPosition::end_of_instant(time))
         });
         self.fast_forward_to = (time > end).then_some(time);
     }

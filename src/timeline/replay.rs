@@ -1,0 +1,42 @@
+//! Plays a log again: each command comes at its own position, and the events between them follow by themselves.
+//!
+//! ```text
+//! log     ──c────c──────c──────c──     of another line, of a journal, or with one command more or less
+//! line    ──c────c───●─ ─ ─ ▶ to       has the commands before its playhead, and knows nothing of later ones
+//! ```
+//!
+//! Undo, redo, branches, resumed sessions, exports, pictures and the history of a write all replay this way.
+
+use super::command_log::{LoggedCommand, Timeline};
+use crate::base::RunPosition;
+
+impl Timeline {
+    /// Goes on towards `to` by one event, one command of `log`, or the quiet time before either. Returns false once it is
+    /// there. The line must have begun where the log begins.
+    ///
+    /// # Errors
+    ///
+    /// The next command, if the run refuses it or has missed its position: then the log belongs to another run.
+    pub fn replay_step<'a>(
+        &mut self,
+        log: &'a [LoggedCommand],
+        to: RunPosition,
+    ) -> Result<bool, &'a LoggedCommand> {
+        let next = log.get(self.pruned_commands + self.log.len());
+        let next = next.filter(|next| next.at.by_time() < to.by_time());
+        let (here, stop) = (self.position(), next.map_or(to, |next| next.at));
+        let is_there = here.step >= stop.step && self.next_at().is_none_or(|at| at >= stop.at);
+        if is_there || !self.step_within(stop.at) {
+            self.rest_until(stop.at);
+        }
+        let has_moved = self.position() != here;
+        let Some(next) = next.filter(|_| !has_moved) else { return Ok(has_moved) };
+        let is_given = here == next.at && self.apply(next.command.clone(), next.cause.clone()).is_ok();
+        if is_given { Ok(true) } else { Err(next) }
+    }
+
+    /// Repeats the run of `line` up to `to`. This line must have begun as [`line.restarted()`](Self::restarted).
+    pub fn replay_to(&mut self, line: &Self, to: RunPosition) {
+        while self.replay_step(&line.log, to) == Ok(true) {}
+    }
+}
