@@ -43,34 +43,33 @@ use crate::{
 };
 use args::{Args, CliCommand};
 use given::{apply_changes, hint, is_name, load, parse_time};
-use output::{ConsoleOutput, EXIT_REFUSED};
+use output::{CliResult, ConsoleOutput, EXIT_REFUSED};
 pub use settings::settings_table;
 use why::ExplanationFormat;
 
 /// Runs the program and returns its exit status.
 pub fn run() -> u8 {
     let out = &mut ConsoleOutput::default();
+    run_command_line(out).unwrap_or_else(|why| out.refuse(&why))
+}
+
+fn run_command_line(out: &mut ConsoleOutput) -> CliResult {
     let mut words: Vec<OsString> = std::env::args_os().collect();
     let link = words.get(1).and_then(|word| word.to_str()).filter(|word| RunLink::is_link(word));
     let (is_link, mut link_version) = (link.is_some(), None);
-    match link.map(link::expand) {
-        Some(Ok((expanded, version))) => {
-            words.splice(1..2, expanded);
-            link_version = version;
-        }
-        Some(Err(error)) => return out.refuse(&format!("error: {error}")),
-        None => {}
+    if let Some(link) = link {
+        let (expanded, version) = link::expand(link).map_err(|error| format!("error: {error}"))?;
+        words.splice(1..2, expanded);
+        link_version = version;
     }
     let mut args = match Args::try_parse_from(&words) {
         Ok(args) => args,
-        Err(error) => return report_usage(&error, words.get(1), out),
+        Err(error) => return Ok(report_usage(&error, words.get(1), out)),
     };
     match args.presentation() {
         Some(presentation) if presentation.serve.is_none() => presentation.link_version = link_version,
         // Links come from other people. Only in a page can they neither write files nor open ports.
-        _ if is_link && !IS_WEB_PAGE => {
-            return out.refuse("error: a link may only open a preset or a lesson");
-        }
+        _ if is_link && !IS_WEB_PAGE => return Err("error: a link may only open a preset or a lesson".into()),
         _ => {}
     }
     dispatch(&args, out)
@@ -88,7 +87,7 @@ fn report_usage(error: &clap::Error, first: Option<&OsString>, out: &mut Console
     if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) { 0 } else { EXIT_REFUSED }
 }
 
-fn dispatch(args: &Args, out: &mut ConsoleOutput) -> u8 {
+fn dispatch(args: &Args, out: &mut ConsoleOutput) -> CliResult {
     match &args.command {
         None if args.screen.linear => linear::run(&args.screen, out),
         None => screen::run(&args.screen, out),
@@ -96,23 +95,17 @@ fn dispatch(args: &Args, out: &mut ConsoleOutput) -> u8 {
         Some(CliCommand::Notes { appearance }) => notes::notes(appearance, out),
         Some(CliCommand::New { name }) => new::new(name.as_deref(), out),
         Some(CliCommand::Run { preset, json, seed, set, why, at }) => {
-            let changed = load(preset, out).and_then(|scenario| apply_changes(scenario, set, out));
-            let Some(scenario) = changed else { return EXIT_REFUSED };
+            let scenario = apply_changes(load(preset, out)?, set)?;
             let seed = seed.map_or(scenario.seed, Seed);
-            match (why, json) {
-                (None, true) => json::run(&scenario, seed, out),
-                (None, false) => headless::run(&scenario, seed, out),
-                (Some(subject), _) => match at.as_deref().map(|at| parse_time(at, "--at")).transpose() {
-                    Ok(at) => {
-                        let format =
-                            if *json { ExplanationFormat::Json } else { ExplanationFormat::Sentences };
-                        why::why(&scenario, seed, (subject, at), format, out)
-                    }
-                    Err(problem) => out.refuse(&problem),
-                },
+            let at = at.as_deref().map(|at| parse_time(at, "--at")).transpose()?;
+            let format = if *json { ExplanationFormat::Json } else { ExplanationFormat::Sentences };
+            match why {
+                Some(subject) => why::why(&scenario, seed, (subject, at), format, out),
+                None if *json => Ok(json::run(&scenario, seed, out)),
+                None => Ok(headless::run(&scenario, seed, out)),
             }
         }
-        Some(CliCommand::Check { presets, seed }) => headless::check(presets, seed.map(Seed), out),
+        Some(CliCommand::Check { presets, seed }) => Ok(headless::check(presets, seed.map(Seed), out)),
         Some(CliCommand::Serve(args)) => serve::serve(args, out),
         Some(CliCommand::Export(args)) => export::export(args, out),
         Some(CliCommand::Handout(args)) => handout::handout(args, out),
@@ -120,17 +113,14 @@ fn dispatch(args: &Args, out: &mut ConsoleOutput) -> u8 {
         Some(CliCommand::Judge(args)) => judge::judge(args, out),
         Some(CliCommand::List { words }) => list(words, out),
         Some(CliCommand::Systems { name, json }) => systems::systems(name.as_deref(), *json, out),
-        Some(CliCommand::Schema) => {
-            out.print(&format!("{:#}\n", schema()));
-            0
-        }
+        Some(CliCommand::Schema) => out.write_output(&format!("{:#}\n", schema()), None),
         Some(CliCommand::Completions { shell }) => {
             let mut text = Vec::new();
             clap_complete::generate(*shell, &mut Args::command(), "laggard", &mut text);
             out.print_bytes(&text);
-            0
+            Ok(0)
         }
-        Some(CliCommand::Man) => man(out),
+        Some(CliCommand::Man) => Ok(man(out)),
     }
 }
 
@@ -148,16 +138,16 @@ fn misplaced_argument_error(first: &str) -> String {
     }
 }
 
-fn list(words: &[String], out: &mut ConsoleOutput) -> u8 {
+fn list(words: &[String], out: &mut ConsoleOutput) -> CliResult {
     let found = find::ranked_matches(PRESETS.iter(), |preset| preset.match_rank(&words.join(" ")));
     if found.is_empty() {
-        return out.refuse(&no_match_error(words));
+        return Err(no_match_error(words));
     }
     let widest = found.iter().map(|preset| preset.name.len()).max().unwrap_or(0);
     for SearchablePreset { name, title, .. } in found {
         out.print(&format!("{name:<widest$}  {title}\n"));
     }
-    0
+    Ok(0)
 }
 
 /// For words that no preset has all of: names one that none has, or says that they never come together.

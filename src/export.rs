@@ -15,7 +15,7 @@ mod run;
 mod shiviz;
 mod words;
 
-pub use run::{ExportError, ExportFormat, ExportedRun};
+pub use run::{ExportError, ExportFormat, ExportedRun, find_key};
 pub use words::answer_details;
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ use clap_complete::Shell;
 
 use crate::{
     check::{history::ObjectModel, linear::ConsistencyCheck},
+    histories::HistoryFormat,
     terminal::cast::AsciicastVersion,
     tui::ui::{ClusterLayout, Motion, Toggle, View},
 };
@@ -404,8 +405,8 @@ pub(super) struct JudgeArgs {
     pub(super) consistency: ConsistencyCheck,
 
     /// How the file is written
-    #[arg(long, value_enum, default_value_t = HistoryFormatArg::Auto)]
-    pub(super) format: HistoryFormatArg,
+    #[arg(long, value_parser = one_of(&FORMATS), default_value = "auto")]
+    pub(super) format: FormatChoice,
 
     /// What every key holds at first, as EDN (3, "tea", #{1 2}); `any` lets each key begin with a value of its own
     /// [default: nil, "", #{} or 0, by model]
@@ -445,6 +446,25 @@ const CONSISTENCIES: [(ConsistencyCheck, &str, &str); 2] = [
     (ConsistencyCheck::Sequential, "sequential", "The order of each process, all keys together"),
 ];
 
+/// `None`: the content of the file decides. Clap would take a plain `Option` for a flag that may be missing.
+type FormatChoice = Option<HistoryFormat>;
+
+const FORMATS: [(FormatChoice, &str, &str); 5] = [
+    (None, "auto", "By the content of the file"),
+    (Some(HistoryFormat::Edn), "edn", "Maps of Jepsen and Knossos, key-value lines of porcupine"),
+    (
+        Some(HistoryFormat::JepsenLog),
+        "jepsen-log",
+        "Lines `0 :invoke :read nil` of Jepsen's log, history.txt or the console, with anything before them",
+    ),
+    (Some(HistoryFormat::Json), "json", "Objects, in an array or one after another"),
+    (
+        Some(HistoryFormat::Etcd),
+        "etcd",
+        "Operations of porcupine in the operations.json of etcd's robustness tests",
+    ),
+];
+
 /// Parses one of these names, each with its help.
 fn one_of<T: Copy + Send + Sync>(
     all: &'static [(T, &'static str, &'static str)],
@@ -453,18 +473,4 @@ fn one_of<T: Copy + Send + Sync>(
     PossibleValuesParser::new(names).try_map(|name| {
         all.iter().find(|(_, known, _)| *known == name).map(|(value, ..)| *value).ok_or("not one of them")
     })
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum HistoryFormatArg {
-    /// By the content of the file
-    Auto,
-    /// Maps of Jepsen and Knossos, key-value lines of porcupine
-    Edn,
-    /// Lines `0 :invoke :read nil` of Jepsen's log, history.txt or the console, with anything before them
-    JepsenLog,
-    /// Objects, in an array or one after another
-    Json,
-    /// Operations of porcupine in the operations.json of etcd's robustness tests
-    Etcd,
 }

@@ -13,41 +13,26 @@ use crate::{
     scenario::{
         locate::DocumentTree,
         path::DocumentPath,
-        problem::{DocumentError, DocumentErrors, ErrorCollector, RenderStyle, SourceFile, nearest, quoted},
+        problem::{DocumentError, DocumentErrors, ErrorCollector, SourceFile, nearest, quoted},
         read,
     },
     system::user_folder,
 };
 
-use super::settings::{SETTINGS, ScreenConfig, ScreenSetting, variable_name};
-
-/// The reason why saved settings could not be used.
-#[derive(Debug)]
-pub(super) enum ConfigError {
-    File(DocumentErrors),
-    /// A variable of the environment has a word that its setting does not know.
-    Variable(String),
-}
-
-impl ConfigError {
-    /// The message, with advice.
-    pub(super) fn render(&self, look: RenderStyle) -> String {
-        match self {
-            Self::File(problems) => format!(
-                "{}\nthe screen was not opened: correct {} or move it away; every setting in it is optional",
-                problems.render(look).trim_end(),
-                problems.source().name
-            ),
-            Self::Variable(text) => text.clone(),
-        }
-    }
-}
+use super::{
+    output::{CliResult, document_error},
+    settings::{SETTINGS, ScreenConfig, ScreenSetting, variable_name},
+};
 
 /// The settings of the environment, then those of the file.
-pub(super) fn load(read: impl Fn(&str) -> Option<OsString> + Copy) -> Result<ScreenConfig, ConfigError> {
-    let environment = read_environment(read).map_err(ConfigError::Variable)?;
+pub(super) fn load(read: impl Fn(&str) -> Option<OsString> + Copy) -> CliResult<ScreenConfig> {
+    let environment = read_environment(read)?;
     let file = match config_path(read) {
-        Some(path) => read_file(&path).map_err(ConfigError::File)?,
+        Some(path) => read_file(&path).map_err(|problems| {
+            let (text, file) = (document_error(&problems), &problems.source().name);
+            let help = format!("correct {file} or move it away; every setting in it is optional");
+            format!("{}\nthe screen was not opened: {help}", text.trim_end())
+        })?,
         None => ScreenConfig::default(),
     };
     Ok(environment.or(apply_no_color(file, read)))
@@ -59,7 +44,7 @@ fn apply_no_color(file: ScreenConfig, read: impl Fn(&str) -> Option<OsString>) -
     if unwanted { ScreenConfig { color: None, ..file } } else { file }
 }
 
-fn read_environment(read: impl Fn(&str) -> Option<OsString>) -> Result<ScreenConfig, String> {
+fn read_environment(read: impl Fn(&str) -> Option<OsString>) -> CliResult<ScreenConfig> {
     let mut settings = ScreenConfig::default();
     for ScreenSetting { key, choices, .. } in &SETTINGS {
         let name = variable_name(key);
@@ -209,7 +194,7 @@ mod tests {
             load(move |name| pairs.iter().find(|(key, _)| *key == name).map(|(_, value)| value.into()))
         };
         assert_eq!(with(&[("LAGGARD_THEME", "light")]).expect("right").theme, Some(ThemeArg::Light));
-        let message = with(&[("LAGGARD_THEME", "lihgt")]).expect_err("wrong").render(RenderStyle::Plain);
+        let message = with(&[("LAGGARD_THEME", "lihgt")]).expect_err("wrong");
         assert!(message.contains("LAGGARD_THEME") && message.contains("did you mean light?"), "{message}");
         let file = ScreenConfig { color: Some(ColorArg::Truecolor), ..ScreenConfig::default() };
         assert_eq!(apply_no_color(file, |_| Some("1".into())).color, None);

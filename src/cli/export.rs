@@ -7,7 +7,7 @@ use super::{
     given::{export_error, load},
     handout::load_content,
     long_run::with_progress_message,
-    output::{ConsoleOutput, EXIT_REFUSED},
+    output::{CliResult, ConsoleOutput},
 };
 use crate::{
     base::Seed,
@@ -17,7 +17,7 @@ use crate::{
     terminal::cast::AsciicastVersion,
 };
 
-pub(super) fn export(args: &ExportArgs, out: &mut ConsoleOutput) -> u8 {
+pub(super) fn export(args: &ExportArgs, out: &mut ConsoleOutput) -> CliResult {
     let format = match args.format {
         ExportFormatArg::Shiviz => Some(ExportFormat::Shiviz),
         ExportFormatArg::Edn => Some(ExportFormat::Edn),
@@ -29,21 +29,19 @@ pub(super) fn export(args: &ExportArgs, out: &mut ConsoleOutput) -> u8 {
         ExportFormatArg::Cast3 => return pictures::export_cast(args, AsciicastVersion::Three, out),
     };
     if args.animate || args.picture != PictureArgs::default() {
-        return out.refuse("error: --at, --from, --animate, --size, --view, --layout, --theme and --big are for pictures\nhelp: --format svg or cast, or leave them out");
+        return Err("error: --at, --from, --animate, --size, --view, --layout, --theme and --big are for pictures\nhelp: --format svg or cast, or leave them out".into());
     }
     if args.key.is_some() && matches!(format, None | Some(ExportFormat::Shiviz)) {
         let what = if format.is_none() { "a page" } else { "a ShiViz log" };
-        return out.refuse(&format!(
+        return Err(format!(
             "error: {what} has every event, and --key picks operations\nhelp: leave --key out"
         ));
     }
     let Some(format) = format else {
-        let Some(content) = load_content(&args.preset, args.seed, &args.page, out) else {
-            return EXIT_REFUSED;
-        };
+        let content = load_content(&args.preset, args.seed, &args.page, out)?;
         return out.write_output(&page(&content), args.output.as_deref());
     };
-    let Some(scenario) = load(&args.preset, out) else { return EXIT_REFUSED };
+    let scenario = load(&args.preset, out)?;
     let seed = args.seed.map_or(scenario.seed, Seed);
     let run = with_progress_message(&args.preset, &scenario, || {
         ExportedRun::from_scenario(&scenario, seed, format)
@@ -54,9 +52,7 @@ pub(super) fn export(args: &ExportArgs, out: &mut ConsoleOutput) -> u8 {
             run.timeline.position().at
         ));
     }
-    let text = match run.text(format, args.key.as_deref()) {
-        Ok(text) => text,
-        Err(refused) => return out.refuse(&export_error(&refused, args.key.as_deref().unwrap_or_default())),
-    };
+    let key = args.key.as_deref();
+    let text = run.text(format, key).map_err(|refused| export_error(&refused, key.unwrap_or_default()))?;
     out.write_output(&text, args.output.as_deref())
 }

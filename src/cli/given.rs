@@ -12,34 +12,27 @@ use crate::{
     lab::{JOURNAL_ENDING, RunLink, SavedRun},
     scenario::{
         LESSON_PREFIX, Scenario, builtin_text, lesson_names,
-        problem::{DocumentErrors, RenderStyle, nearest, quoted},
+        problem::{nearest, quoted},
         units,
     },
 };
 
 use super::{
     args::Args,
-    output::{self, ConsoleOutput},
+    output::{CliResult, ConsoleOutput, document_error},
 };
 
-/// Loads a preset by name, path or link, and prints its errors.
-pub(super) fn load(argument: &str, out: &mut ConsoleOutput) -> Option<Arc<Scenario>> {
+/// Loads a preset by name, path or link.
+pub(super) fn load(argument: &str, out: &mut ConsoleOutput) -> CliResult<Arc<Scenario>> {
     if is_journal(argument) {
-        return load_journal(argument, out);
+        return load_journal(argument, out).map(Arc::new);
+    } else if RunLink::is_link(argument) {
+        return linked_preset(argument).map(Arc::new);
     }
-    let linked =
-        if RunLink::is_link(argument) { linked_preset(argument, out)? } else { Scenario::find(argument) };
-    match linked {
-        Ok(scenario) => Some(Arc::new(scenario)),
-        Err(problems) => {
-            let look = if output::is_coloured() { RenderStyle::Styled } else { RenderStyle::Plain };
-            out.error(&problems.render(look));
-            if is_name(argument) {
-                out.error(&hint(argument));
-            }
-            None
-        }
-    }
+    Scenario::find(argument).map(Arc::new).map_err(|problems| {
+        let text = document_error(&problems);
+        if is_name(argument) { format!("{}\n{}", text.trim_end_matches('\n'), hint(argument)) } else { text }
+    })
 }
 
 pub(super) fn is_journal(argument: &str) -> bool {
@@ -47,33 +40,28 @@ pub(super) fn is_journal(argument: &str) -> bool {
 }
 
 /// The run of a journal as a saved session.
-fn load_journal(path: &str, out: &mut ConsoleOutput) -> Option<Arc<Scenario>> {
+fn load_journal(path: &str, out: &mut ConsoleOutput) -> CliResult<Scenario> {
     let run = fs::File::open(path).map_err(Into::into).and_then(|file| SavedRun::read(BufReader::new(file)));
     run.iter()
         .filter_map(SavedRun::damage_warning)
         .for_each(|warning| out.error(&format!("warning: {warning}")));
-    let session = run.and_then(SavedRun::into_session);
-    session
-        .map(Arc::new)
-        .map_err(|why| out.error(&format!("error: {} cannot be read: {why}", quoted(path))))
-        .ok()
+    run.and_then(SavedRun::into_session)
+        .map_err(|why| format!("error: {} cannot be read: {why}", quoted(path)))
 }
 
-/// The preset that a link carries or names. Prints an error if the link is damaged.
-fn linked_preset(link: &str, out: &mut ConsoleOutput) -> Option<Result<Scenario, DocumentErrors>> {
+/// The preset that a link carries or names.
+fn linked_preset(link: &str) -> CliResult<Scenario> {
     let parsed = RunLink::parse(link).and_then(|link| Ok((link.preset_text()?, link)));
-    let (text, link) = parsed.map_err(|error| out.error(&format!("error: {error}"))).ok()?;
+    let (text, link) = parsed.map_err(|error| format!("error: {error}"))?;
     let named = match &link.words[..] {
         [lesson, name, ..] if lesson == "lesson" => builtin_text(&format!("{LESSON_PREFIX}{name}")),
         words => words.iter().find_map(|word| builtin_text(word)),
     };
-    let Some(text) = text.as_deref().or(named) else {
-        out.error("error: this link has no preset, and names no built-in one");
-        return None;
-    };
+    let text =
+        text.as_deref().or(named).ok_or("error: this link has no preset, and names no built-in one")?;
     let seed = link.words.windows(2).find(|pair| pair[0] == "--seed").and_then(|pair| pair[1].parse().ok());
-    let scenario = Scenario::from_text("the link", text.as_bytes());
-    Some(scenario.map(|scenario| Scenario { seed: seed.map_or(scenario.seed, Seed), ..scenario }))
+    let scenario = Scenario::from_text("the link", text.as_bytes()).map_err(|why| document_error(&why))?;
+    Ok(Scenario { seed: seed.map_or(scenario.seed, Seed), ..scenario })
 }
 
 /// Replaces text files by the lessons that they list: one on each line, with comments after `#`.
@@ -87,51 +75,40 @@ pub(super) fn expand_lesson_lists(lessons: &[String]) -> Vec<String> {
     lessons.iter().flat_map(of).collect()
 }
 
-/// The preset of a lesson, which is given by its name, by its number in the course, or as any preset. Prints an error if there is
-/// none.
-pub(super) fn find_lesson(lesson: &str, out: &mut ConsoleOutput) -> Option<String> {
+/// The preset of a lesson, which is given by its name, by its number in the course, or as any preset.
+pub(super) fn find_lesson(lesson: &str) -> CliResult<String> {
     let all: Vec<String> = lesson_names().collect();
     let names = || all.iter().map(|preset| lesson_name(preset));
     let numbered = || lesson.parse::<usize>().ok()?.checked_sub(1);
     if let Some(preset) =
         names().position(|name| name == lesson).or_else(numbered).and_then(|place| all.get(place))
     {
-        return Some(preset.clone());
+        return Ok(preset.clone());
     }
     if !is_name(lesson) {
-        return Some(lesson.to_owned());
+        return Ok(lesson.to_owned());
     }
     let list = || format!("the lessons are 1 to {}: {}", all.len(), names().collect::<Vec<_>>().join(", "));
     let help = nearest(lesson_name(lesson), names())
         .map_or_else(list, |near| format!("did you mean {}?", quoted(near)));
-    out.error(&format!("error: there is no lesson {}\nhelp: {help}", quoted(lesson)));
-    None
+    Err(format!("error: there is no lesson {}\nhelp: {help}", quoted(lesson)))
 }
 
-/// Applies `--set` to a preset, and prints an error if a change does not fit.
-pub(super) fn apply_changes(
-    scenario: Arc<Scenario>,
-    set: &[String],
-    out: &mut ConsoleOutput,
-) -> Option<Arc<Scenario>> {
+/// Applies `--set` to a preset.
+pub(super) fn apply_changes(scenario: Arc<Scenario>, set: &[String]) -> CliResult<Arc<Scenario>> {
     if set.is_empty() {
-        return Some(scenario);
+        return Ok(scenario);
     }
-    match scenario.with_changes(set) {
-        // The commands of a journal are no part of its text.
-        Ok(changed) if changed.is_saved_session() && changed.script.len() == 1 => {
-            Some(Arc::new(Scenario { script: scenario.script.clone(), ..changed }))
-        }
-        Ok(changed) => Some(Arc::new(changed)),
-        Err(problem) => {
-            out.error(&format!("error: --set {problem}"));
-            None
-        }
+    let mut changed = scenario.with_changes(set).map_err(|problem| format!("error: --set {problem}"))?;
+    // The commands of a journal are no part of its text.
+    if changed.is_saved_session() && changed.script.len() == 1 {
+        changed.script.clone_from(&scenario.script);
     }
+    Ok(Arc::new(changed))
 }
 
 /// Reads a flag's time since the start.
-pub(super) fn parse_time(text: &str, flag: &str) -> Result<SimTime, String> {
+pub(super) fn parse_time(text: &str, flag: &str) -> CliResult<SimTime> {
     units::parse_duration(text).map(SimTime).map_err(|error| {
         format!("error: {flag} {}: {error}\nhelp: a time since the start, such as 2.5s", quoted(text))
     })

@@ -13,20 +13,18 @@ use super::{
     args::{HandoutArgs, HandoutFormatArg, PageArgs},
     given::{find_lesson, load},
     long_run::with_progress_message,
-    output::{ConsoleOutput, EXIT_REFUSED},
+    output::{CliResult, ConsoleOutput},
 };
 
-pub(super) fn handout(args: &HandoutArgs, out: &mut ConsoleOutput) -> u8 {
-    let Some(name) = find_lesson(&args.lesson, out) else { return EXIT_REFUSED };
-    let Some(content) = load_content(&name, args.seed, &args.page, out) else { return EXIT_REFUSED };
+pub(super) fn handout(args: &HandoutArgs, out: &mut ConsoleOutput) -> CliResult {
+    let name = find_lesson(&args.lesson)?;
+    let content = load_content(&name, args.seed, &args.page, out)?;
     if let Some(page) = &args.playable {
-        return match playable(page, &content.reference.link) {
-            Ok(text) => out.write_output(&text, args.output.as_deref()),
-            Err(why) => out.refuse(&format!(
-                "error: {} {why}\nhelp: `assets/packages/make web` builds laggard.html",
-                quoted(&page.to_string_lossy())
-            )),
-        };
+        let text = playable(page, &content.reference.link).map_err(|why| {
+            let page = quoted(&page.to_string_lossy());
+            format!("error: {page} {why}\nhelp: `assets/packages/make web` builds laggard.html")
+        })?;
+        return out.write_output(&text, args.output.as_deref());
     }
     let text = match args.format {
         _ if args.answers => handout::answers(&content),
@@ -46,13 +44,13 @@ fn playable(page: &Path, link: &RunLink) -> Result<String, String> {
     Ok(format!("{before}{MARK}{}\"{after}", link.to_string().replace('&', "&amp;")))
 }
 
-/// Plays a preset; what is wrong with it is told.
+/// Plays a preset.
 pub(super) fn load_content(
     preset: &str,
     seed: Option<u64>,
     page: &PageArgs,
     out: &mut ConsoleOutput,
-) -> Option<HandoutContent> {
+) -> CliResult<HandoutContent> {
     let scenario = load(preset, out)?;
     let seed = seed.map_or(scenario.seed, Seed);
     let reference = PresetReference {
@@ -61,5 +59,5 @@ pub(super) fn load_content(
         page: page.address(),
         link: RunLink::to_preset(&scenario, seed),
     };
-    Some(with_progress_message(preset, &scenario, || HandoutContent::of(&scenario, seed, reference)))
+    Ok(with_progress_message(preset, &scenario, || HandoutContent::of(&scenario, seed, reference)))
 }

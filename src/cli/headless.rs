@@ -108,8 +108,8 @@ fn expectation_text(finding: &ExpectationResult) -> String {
 pub(super) fn check(presets: &[String], seed: Option<Seed>, out: &mut ConsoleOutput) -> u8 {
     let (mut worst, mut course) = (0, Vec::new());
     for preset in presets {
-        let Some(scenario) = load(preset, out) else {
-            worst = worse_exit_code(worst, EXIT_REFUSED);
+        let Ok(scenario) = load(preset, out).inspect_err(|why| out.error(why)) else {
+            worst = EXIT_REFUSED;
             continue;
         };
         let seed = seed.unwrap_or(scenario.seed);

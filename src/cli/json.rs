@@ -15,7 +15,6 @@ use crate::{
     protocol::{
         CoordinatorAction, Liveness,
         primary::{DiscardReason, PromotionCause, ReplicationEvent, Resync},
-        replica_of,
     },
     scenario::Scenario,
     sentences::{config_text, outcome_name},
@@ -111,14 +110,7 @@ fn fact_json(timeline: &Timeline, fact: &Fact) -> Value {
     let replica = |node: &NodeId| names.node(*node);
     let key_name = |key: &KeyId| names.key(*key);
     let id = |write: &WriteId| write.to_string();
-    // In version vectors a replica has another name for each of its disks and reigns.
-    let actor = |actor: NodeId| {
-        let nodes = u16::try_from(timeline.simulation().scenario().replicas.len()).unwrap_or(u16::MAX);
-        match replica_of(actor, nodes) {
-            (node, 0) => replica(&node).to_owned(),
-            (node, disk) => format!("{}#{}", replica(&node), disk + 1),
-        }
-    };
+    let actor = |actor: NodeId| names.scenario().actor_name(actor);
     let replaced = |(write, relation): (WriteId, CausalOrder)| json!({"write": id(&write), "relation": relation.to_string()});
     match &fact.kind {
         EventKind::Asked { op, client, node, key, level, required, action } => {

@@ -12,49 +12,36 @@ use std::{
 };
 
 use super::{
-    args::{HistoryFormatArg, JudgeArgs},
-    output::ConsoleOutput,
+    args::JudgeArgs,
+    output::{CliResult, ConsoleOutput},
 };
 use crate::{
     check::{
         history::{HistoryValue, InitialState, ObjectModel},
         linear::{Budget, ConsistencyCheck, judge as decide, judge_together},
     },
-    histories::{self, HistoryFormat, MAX_BYTES},
+    histories::{self, HistoryParseError, MAX_BYTES},
     scenario::problem::quoted,
     tui::history::ImportedHistory,
 };
 use judge_report::JudgeReport;
 
-pub(super) fn judge(args: &JudgeArgs, out: &mut ConsoleOutput) -> u8 {
+pub(super) fn judge(args: &JudgeArgs, out: &mut ConsoleOutput) -> CliResult {
     if args.screen && args.consistency == ConsistencyCheck::Sequential {
-        return out.refuse(
-            "error: the screen shows key by key what is linearizable, and sequential consistency is judged of all keys \
-             together\nhelp: leave out --screen, and the verdict is printed",
-        );
+        return Err("error: the screen shows key by key what is linearizable, and sequential consistency is judged of all keys \
+             together\nhelp: leave out --screen, and the verdict is printed".into());
     }
     let name = if args.history == "-" { "standard input" } else { &args.history };
-    let bytes = match read_input(&args.history) {
-        Ok(bytes) => bytes,
-        Err(error) => return out.refuse(&format!("error: {} cannot be read: {error}", quoted(name))),
+    let bytes =
+        read_input(&args.history).map_err(|why| format!("error: {} cannot be read: {why}", quoted(name)))?;
+    let initial = args.initial.as_deref().map(|text| parse_initial(args.model, text)).transpose()?;
+    let malformed = |HistoryParseError { line, column, message, help }| {
+        format!("error: {message}\n  --> {name}:{line}:{column}\nhelp: {help}")
     };
-    let model = args.model;
-    let initial = match args.initial.as_deref().map(|text| parse_initial(model, text)).transpose() {
-        Ok(initial) => initial,
-        Err(message) => return out.refuse(&message),
-    };
-    let read = histories::read(&bytes, args.format.format()).and_then(|recording| {
-        let (format, skipped) = (recording.format, recording.skipped);
-        Ok((histories::build_history(recording, model, initial)?, format, skipped))
-    });
+    let recording = histories::read(&bytes, args.format).map_err(malformed)?;
     drop(bytes);
-    let (history, format, skipped) = match read {
-        Ok(read) => read,
-        Err(wrong) => {
-            let histories::HistoryParseError { line, column, message, help } = wrong;
-            return out.refuse(&format!("error: {message}\n  --> {name}:{line}:{column}\nhelp: {help}"));
-        }
-    };
+    let (format, skipped) = (recording.format, recording.skipped);
+    let history = histories::build_history(recording, args.model, initial).map_err(malformed)?;
     let budget = Budget { steps: args.steps, memory: (args.memory as usize) << 20 };
     let threads = std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
     if args.screen {
@@ -70,7 +57,7 @@ pub(super) fn judge(args: &JudgeArgs, out: &mut ConsoleOutput) -> u8 {
     };
     let report = JudgeReport { name, format, skipped, history: &history, verdict: &judged, budget };
     out.print(&if args.json { report.json() } else { report.text() });
-    report.exit_code()
+    Ok(report.exit_code())
 }
 
 fn read_input(path: &str) -> io::Result<Vec<u8>> {
@@ -86,7 +73,7 @@ fn read_input(path: &str) -> io::Result<Vec<u8>> {
 }
 
 /// Reads `--initial` as a value of the model, or as `any`.
-fn parse_initial(model: ObjectModel, text: &str) -> Result<InitialState, String> {
+fn parse_initial(model: ObjectModel, text: &str) -> CliResult<InitialState> {
     if text == "any" {
         return Ok(InitialState::Any);
     }
@@ -113,16 +100,4 @@ fn parse_initial(model: ObjectModel, text: &str) -> Result<InitialState, String>
             ));
         }
     }))
-}
-
-impl HistoryFormatArg {
-    fn format(self) -> Option<HistoryFormat> {
-        match self {
-            Self::Auto => None,
-            Self::Edn => Some(HistoryFormat::Edn),
-            Self::JepsenLog => Some(HistoryFormat::JepsenLog),
-            Self::Json => Some(HistoryFormat::Json),
-            Self::Etcd => Some(HistoryFormat::Etcd),
-        }
-    }
 }

@@ -12,18 +12,18 @@ use crate::{
 use super::{
     args::ScreenArgs,
     given::load,
-    output::{ConsoleOutput, EXIT_REFUSED},
+    output::{CliResult, ConsoleOutput},
     screen::DEFAULT_PRESET,
 };
 
-pub(super) fn run(args: &ScreenArgs, out: &mut ConsoleOutput) -> u8 {
+pub(super) fn run(args: &ScreenArgs, out: &mut ConsoleOutput) -> CliResult {
     let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
     if preset == "-" {
-        return out.refuse(
-            "error: with --linear standard input has the commands\nhelp: name the preset or its file",
+        return Err(
+            "error: with --linear standard input has the commands\nhelp: name the preset or its file".into(),
         );
     }
-    let Some(scenario) = load(preset, out) else { return EXIT_REFUSED };
+    let scenario = load(preset, out)?;
     let seed = args.seed.map_or(scenario.seed, Seed);
     let mut linear = Repl::new(scenario, seed);
     if let Some(warning) = args.presentation.version_warning() {
@@ -39,8 +39,6 @@ pub(super) fn run(args: &ScreenArgs, out: &mut ConsoleOutput) -> u8 {
         });
         if next == ReplControl::Quit { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     };
-    match for_each_line(on_line) {
-        Ok(()) => 0,
-        Err(error) => out.refuse(&format!("error: standard input cannot be read: {error}")),
-    }
+    for_each_line(on_line).map_err(|error| format!("error: standard input cannot be read: {error}"))?;
+    Ok(0)
 }

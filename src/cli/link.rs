@@ -14,7 +14,7 @@ use crate::{
 use super::{
     args::{Args, CliCommand, PageArgs, PresentationArgs},
     given::{is_journal, load},
-    output::{ConsoleOutput, EXIT_REFUSED},
+    output::{CliResult, ConsoleOutput},
 };
 
 /// The page in one file, as `assets/packages/make web` names it.
@@ -22,11 +22,16 @@ const PAGE_FILE: &str = "laggard.html";
 
 const ESCAPED_IN_PATH: &AsciiSet = &CONTROLS.add(b' ').add(b'#').add(b'%').add(b'?');
 
-pub(super) fn print_link(preset: &str, seed: Option<Seed>, page: &PageArgs, out: &mut ConsoleOutput) -> u8 {
+pub(super) fn print_link(
+    preset: &str,
+    seed: Option<Seed>,
+    page: &PageArgs,
+    out: &mut ConsoleOutput,
+) -> CliResult {
     if is_journal(preset) {
-        return out.refuse("error: a link cannot carry a journal\nhelp: open it on the screen; there Y copies a link to a moment");
+        return Err("error: a link cannot carry a journal\nhelp: open it on the screen; there Y copies a link to a moment".into());
     }
-    let Some(scenario) = load(preset, out) else { return EXIT_REFUSED };
+    let scenario = load(preset, out)?;
     let (address, link) =
         (page.local_address(), RunLink::to_preset(&scenario, seed.unwrap_or(scenario.seed)));
     out.print(&format!("{address}{link}\n"));
@@ -35,7 +40,7 @@ pub(super) fn print_link(preset: &str, seed: Option<Seed>, page: &PageArgs, out:
             "note: `assets/packages/make web` builds {PAGE_FILE}; --page URL names a page on the web"
         ));
     }
-    0
+    Ok(0)
 }
 
 /// The command line that a link stands for, without the program's name, and the link's version if it is another one.

@@ -8,28 +8,27 @@ use crate::{
     tui::shell_quote,
 };
 
-use super::output::ConsoleOutput;
+use super::output::{CliResult, ConsoleOutput, file_error};
 
 /// A short but complete lesson. Its comments say where to change it.
 const LESSON: &str = include_str!("../../assets/first-lesson.yaml");
 /// The lesson's own name for its file.
 const NAME: &str = "my-lesson.yaml";
 
-pub(super) fn new(name: Option<&str>, out: &mut ConsoleOutput) -> u8 {
+pub(super) fn new(name: Option<&str>, out: &mut ConsoleOutput) -> CliResult {
     let name = name.unwrap_or(NAME);
     let is_yaml = Path::new(name).extension().is_some_and(|ending| ending == "yaml" || ending == "yml");
     let name = if is_yaml { name.to_owned() } else { format!("{name}.yaml") };
-    match write_whole_file(Path::new(&name), &LESSON.replace(NAME, &name), WriteMode::New) {
-        Ok(()) => {
-            out.print(&format!("{name} is a whole lesson: watch it, then make it yours\n"));
-            let typed = shell_quote(&name);
-            out.print(&format!("  laggard {typed}\n  laggard check {typed}\n"));
-            0
+    write_whole_file(Path::new(&name), &LESSON.replace(NAME, &name), WriteMode::New).map_err(|error| {
+        if error.kind() != ErrorKind::AlreadyExists {
+            return file_error(Path::new(&name), &error);
         }
-        Err(error) if error.kind() == ErrorKind::AlreadyExists => out.refuse(&format!(
+        format!(
             "error: there is a file {} already\nhelp: `laggard new NAME` takes another name",
             quoted(&name)
-        )),
-        Err(error) => out.refuse_file(Path::new(&name), &error),
-    }
+        )
+    })?;
+    let typed = shell_quote(&name);
+    out.print(&format!("{name} is a whole lesson: watch it, then make it yours\n"));
+    out.write_output(&format!("  laggard {typed}\n  laggard check {typed}\n"), None)
 }

@@ -11,40 +11,26 @@ use crate::{
 
 use super::{
     args::AppearanceArgs,
-    output::{ConsoleOutput, EXIT_REFUSED},
+    output::{CliResult, ConsoleOutput, failure},
     screen::resolve_appearance,
     serve::runtime,
     settings::ScreenConfig,
 };
 
-pub(super) fn notes(look: &AppearanceArgs, out: &mut ConsoleOutput) -> u8 {
+pub(super) fn notes(look: &AppearanceArgs, out: &mut ConsoleOutput) -> CliResult {
     if IS_WEB_PAGE {
-        return out.refuse(&format!("error: {}", Refusal::NeedsNativeProgram("the speaker's notes")));
+        return Err(format!("error: {}", Refusal::NeedsNativeProgram("the speaker's notes")));
     }
     if !io::stdout().is_terminal() {
-        let Some(page) = NotesPage::current() else {
-            out.error("error: no lesson was ever opened here\n`laggard lesson` begins the course");
-            return EXIT_REFUSED;
-        };
-        out.print(&page.text());
-        return 0;
+        let page = NotesPage::current();
+        let page = page.ok_or("error: no lesson was ever opened here\n`laggard lesson` begins the course")?;
+        return out.write_output(&page.text(), None);
     }
-    let Some(appearance) = resolve_appearance(ScreenConfig::from_appearance(look), out) else {
-        return EXIT_REFUSED;
-    };
-    let mut guard = match TerminalGuard::enter(appearance.mouse) {
-        Ok(guard) => guard,
-        Err(error) => {
-            out.error(&format!("laggard: {error}"));
-            return EXIT_REFUSED;
-        }
-    };
+    let appearance = resolve_appearance(ScreenConfig::from_appearance(look))?;
+    let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
     let look = (appearance.theme, appearance.glyphs);
     let result = runtime()
         .and_then(|runtime| runtime.block_on(speaker_screen::run(&mut guard, look, appearance.backdrop)));
     drop(guard);
-    result.unwrap_or_else(|error| {
-        out.error(&format!("laggard: {error}"));
-        1
-    })
+    Ok(result.unwrap_or_else(|error| failure(&error)))
 }

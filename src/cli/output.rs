@@ -6,13 +6,15 @@ use std::{
 };
 
 use crate::{
-    scenario::problem::quoted,
-    system::describe_io_error,
-    system::{WriteMode, write_whole_file},
+    scenario::problem::{DocumentErrors, RenderStyle, quoted},
+    system::{WriteMode, describe_io_error, write_whole_file},
 };
 
 /// The exit status for refused input or arguments.
 pub(super) const EXIT_REFUSED: u8 = 2;
+
+/// The exit status, or the message with which the program refuses its input.
+pub(super) type CliResult<T = u8> = Result<T, String>;
 
 #[derive(Debug)]
 pub(super) struct ConsoleOutput {
@@ -34,20 +36,15 @@ impl ConsoleOutput {
         exit_on_error(&self.out.write_all(bytes));
     }
 
-    /// Writes to the file, or to standard output without one. Returns the exit status.
-    pub(super) fn write_output(&mut self, text: &str, file: Option<&Path>) -> u8 {
-        let Some(path) = file else {
-            self.print(text);
-            return 0;
-        };
-        write_whole_file(path, text, WriteMode::Replace)
-            .map_or_else(|error| self.refuse_file(path, &error), |()| 0)
-    }
-
-    /// Says why a file was not written; returns the exit status.
-    pub(super) fn refuse_file(&mut self, path: &Path, error: &io::Error) -> u8 {
-        let (path, why) = (quoted(&path.to_string_lossy()), describe_io_error(error));
-        self.refuse(&format!("error: {path} cannot be written: {why}"))
+    /// Writes the result of a command to the file, or to standard output without one.
+    pub(super) fn write_output(&mut self, text: &str, file: Option<&Path>) -> CliResult {
+        match file {
+            Some(path) => {
+                write_whole_file(path, text, WriteMode::Replace).map_err(|why| file_error(path, &why))?
+            }
+            None => self.print(text),
+        }
+        Ok(0)
     }
 
     pub(super) fn flush(&mut self) {
@@ -85,7 +82,20 @@ fn exit_on_error(written: &io::Result<()>) {
     }
 }
 
-/// True if messages on standard error may have colours.
-pub(super) fn is_coloured() -> bool {
-    io::stderr().is_terminal() && std::env::var_os("NO_COLOR").is_none_or(|value| value.is_empty())
+/// Reports an error after the start; returns the exit status.
+pub(super) fn failure(error: &io::Error) -> u8 {
+    ConsoleOutput::default().error(&format!("laggard: {error}"));
+    1
+}
+
+/// Says why a file was not written.
+pub(super) fn file_error(path: &Path, error: &io::Error) -> String {
+    format!("error: {} cannot be written: {}", quoted(&path.to_string_lossy()), describe_io_error(error))
+}
+
+/// The errors of a document, in colours if standard error may have them.
+pub(super) fn document_error(problems: &DocumentErrors) -> String {
+    let is_coloured =
+        io::stderr().is_terminal() && std::env::var_os("NO_COLOR").is_none_or(|it| it.is_empty());
+    problems.render(if is_coloured { RenderStyle::Styled } else { RenderStyle::Plain })
 }

@@ -9,7 +9,7 @@ use crate::{
         ActorHandle, ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, RunLink,
         ServerInfo, StaleReadAction, StatePart, spawn_with_journal,
     },
-    scenario::{Scenario, lesson_names, problem::RenderStyle},
+    scenario::{Scenario, lesson_names},
     serve,
     system::run_to_end,
     terminal::{
@@ -27,7 +27,7 @@ use super::{
     args::{ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
     config,
     given::{expand_lesson_lists, find_lesson, load},
-    output::{self, ConsoleOutput, EXIT_REFUSED},
+    output::{CliResult, ConsoleOutput, failure},
     serve::{ServerState, runtime, spawn_cluster},
     settings::ScreenConfig,
 };
@@ -35,7 +35,7 @@ use super::{
 /// The preset that opens if the command names none.
 pub(super) const DEFAULT_PRESET: &str = "favorite-color";
 
-pub(super) fn run(args: &ScreenArgs, out: &mut ConsoleOutput) -> u8 {
+pub(super) fn run(args: &ScreenArgs, out: &mut ConsoleOutput) -> CliResult {
     let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
     let course = lesson_names().collect();
     let options = LaunchOptions { preset, seed: args.seed.map(Seed), course, bookmark: None };
@@ -53,7 +53,11 @@ struct LaunchOptions<'a> {
 }
 
 /// `laggard lesson`: opens these lessons; without any, continues where the user left the course.
-pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs, out: &mut ConsoleOutput) -> u8 {
+pub(super) fn run_lessons(
+    wanted: &[String],
+    presentation: &PresentationArgs,
+    out: &mut ConsoleOutput,
+) -> CliResult {
     let all: Vec<String> = lesson_names().collect();
     let bookmark = Bookmark::read(|name| std::env::var_os(name)).filter(|_| wanted.is_empty());
     if let Some(left) = bookmark.and_then(Bookmark::resume_point) {
@@ -63,16 +67,17 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs, ou
     }
     let mut course = Vec::new();
     for lesson in expand_lesson_lists(wanted) {
-        let Some(name) = find_lesson(&lesson, out) else { return EXIT_REFUSED };
+        let name = find_lesson(&lesson)?;
         // An error in the last lesson appears now, not in front of the class.
-        if name != "-" && load(&name, out).is_none() {
-            return EXIT_REFUSED;
+        if name != "-" {
+            load(&name, out)?;
         }
         course.push(name);
     }
     if course.is_empty() && !wanted.is_empty() {
-        return out.refuse(
-            "error: this file lists no lesson\nhelp: a line each, such as `quorum` or `my-lesson.yaml`",
+        return Err(
+            "error: this file lists no lesson\nhelp: a line each, such as `quorum` or `my-lesson.yaml`"
+                .into(),
         );
     }
     let first = course.first().unwrap_or(&all[0]).clone();
@@ -81,27 +86,19 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs, ou
     open_screen(LaunchOptions { preset: &first, seed: None, course, bookmark: None }, presentation, out)
 }
 
-fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut ConsoleOutput) -> u8 {
+fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut ConsoleOutput) -> CliResult {
     let LaunchOptions { preset, seed, course, bookmark } = options;
-    let Some(appearance) = resolve_appearance(ScreenConfig::from_presentation(args), out) else {
-        return EXIT_REFUSED;
-    };
+    let appearance = resolve_appearance(ScreenConfig::from_presentation(args))?;
     // Reads a preset on standard input before the screen takes the terminal.
-    let Some(scenario) = load(preset, out) else { return EXIT_REFUSED };
+    let scenario = load(preset, out)?;
     let seed = seed.unwrap_or(scenario.seed);
     let listen = |address| serve::listen(address, args.code.as_deref(), &args.host);
-    let served = match args.serve.map(listen).transpose() {
-        Ok(served) => served.map(|(listener, served)| (listener, Arc::new(served))),
-        Err(why) => return out.refuse(&why),
-    };
+    let served = args.serve.map(listen).transpose()?.map(|(listener, served)| (listener, Arc::new(served)));
     if let Some((_, served)) = served.as_ref().filter(|(_, served)| served.codes.is_some()) {
         out.print(&format!("{}\n", super::admin_code::startup_text(served)));
         out.flush();
     }
-    let mut guard = match TerminalGuard::enter(appearance.mouse) {
-        Ok(guard) => guard,
-        Err(error) => return out.refuse(&format!("laggard: {error}")),
-    };
+    let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
     let address = served.as_ref().map(|(_, served)| Arc::clone(served));
     let modes = UiOptions {
         server: address,
@@ -129,8 +126,8 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut Co
         // The guard ends with this block, so an error is printed on the restored terminal.
         app::run(&mut guard, ui, handle, appearance.backdrop).await
     };
-    run_to_end(async { screen.await.unwrap_or_else(|error| failure(&error)) })
-        .unwrap_or_else(|error| failure(&error))
+    let status = run_to_end(async { screen.await.unwrap_or_else(|error| failure(&error)) });
+    Ok(status.unwrap_or_else(|error| failure(&error)))
 }
 
 /// With a server, the cluster and the network have threads of their own, so a terminal that takes no output stops neither.
@@ -156,11 +153,6 @@ fn start_actor(
     Ok(handle)
 }
 
-fn failure(error: &std::io::Error) -> u8 {
-    ConsoleOutput::default().error(&format!("laggard: {error}"));
-    1
-}
-
 /// How a screen looks, and which input it takes.
 #[derive(Debug)]
 pub(super) struct Appearance {
@@ -171,18 +163,9 @@ pub(super) struct Appearance {
     pub(super) options: UiOptions,
 }
 
-/// Takes each setting from the flags, else the environment, else the file, else the terminal. Prints an error
-/// and returns `None` if one is wrong.
-pub(super) fn resolve_appearance(flags: ScreenConfig, out: &mut ConsoleOutput) -> Option<Appearance> {
-    let saved = match config::load(|name| std::env::var_os(name)) {
-        Ok(saved) => saved,
-        Err(refused) => {
-            let look = if output::is_coloured() { RenderStyle::Styled } else { RenderStyle::Plain };
-            out.error(&refused.render(look));
-            return None;
-        }
-    };
-    let settings = flags.or(saved);
+/// Takes each setting from the flags, else the environment, else the file, else the terminal.
+pub(super) fn resolve_appearance(flags: ScreenConfig) -> CliResult<Appearance> {
+    let settings = flags.or(config::load(|name| std::env::var_os(name))?);
     let variable = |name: &str| std::env::var(name).ok();
     let chosen = settings.theme.and_then(ThemeArg::kind).or_else(|| ThemeKind::detect(variable));
     let backdrop =
@@ -191,7 +174,7 @@ pub(super) fn resolve_appearance(flags: ScreenConfig, out: &mut ConsoleOutput) -
     let depth = settings.color.and_then(ColorArg::depth).unwrap_or_else(|| ColourDepth::detect(variable));
     let glyphs = settings.glyphs.unwrap_or(GlyphChoice::Auto).resolve(variable);
     let mouse = if settings.mouse == Some(Toggle::Off) { MouseCapture::Off } else { MouseCapture::On };
-    Some(Appearance {
+    Ok(Appearance {
         theme: Theme::new(kind, depth),
         backdrop,
         glyphs,

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     args::ServeArgs,
     given::load,
-    output::{ConsoleOutput, EXIT_REFUSED},
+    output::{CliResult, ConsoleOutput, failure},
 };
 use crate::{
     base::Seed,
@@ -31,18 +31,14 @@ pub(super) struct ServerState {
 /// A session to continue, and its journal.
 type ResumedSession = (Arc<SavedRun>, JournalFile);
 
-pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> u8 {
+pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> CliResult {
     crate::system::survive_file_size_limit();
     let folder = JournalFolder::of_user(|name| std::env::var_os(name));
-    let Some((scenario, resumed)) = find_run(args, folder.as_ref(), out) else { return EXIT_REFUSED };
+    let (scenario, resumed) = find_run(args, folder.as_ref(), out)?;
     let earlier: Option<ServerState> = resumed.as_ref().and_then(|(run, _)| run.state(StatePart::Server));
     let address = args.address.or(earlier.as_ref().map(|earlier| earlier.address));
-    let listening = address.map_or_else(|| serve::parse_address(""), Ok);
-    let (listener, mut server) =
-        match listening.and_then(|at| serve::listen(at, args.code.as_deref(), &args.host)) {
-            Ok(served) => served,
-            Err(why) => return out.refuse(&why),
-        };
+    let address = address.map_or_else(|| serve::parse_address(""), Ok)?;
+    let (listener, mut server) = serve::listen(address, args.code.as_deref(), &args.host)?;
     server.clock = if args.when_asked { ClockMode::OnRequest } else { ClockMode::WallClock };
     if let (Some(codes), Some(old)) = (&mut server.codes, earlier.and_then(|earlier| earlier.codes)) {
         *codes = AccessCodes { join: args.code.clone().unwrap_or(old.join), ..old };
@@ -66,41 +62,30 @@ pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> u8 {
         tokio::spawn(print_journal_failures(handle.clone()));
         serve::run((listener, Arc::new(server)), handle, class).await
     };
-    runtime().and_then(|network| network.block_on(serving)).map_or_else(
-        |error| {
-            out.error(&format!("laggard: {error}"));
-            1
-        },
-        |()| 0,
-    )
+    Ok(runtime().and_then(|network| network.block_on(serving)).map_or_else(|error| failure(&error), |()| 0))
 }
 
-/// The preset, and with `--resume` its last session. Prints an error if there is neither.
+/// The preset, and with `--resume` its last session.
 fn find_run(
     args: &ServeArgs,
     folder: Option<&JournalFolder>,
     out: &mut ConsoleOutput,
-) -> Option<(Arc<Scenario>, Option<ResumedSession>)> {
-    let named = match &args.preset {
-        Some(preset) => Some(load(preset, out)?),
-        None => None,
-    };
+) -> CliResult<(Arc<Scenario>, Option<ResumedSession>)> {
+    let named = args.preset.as_ref().map(|preset| load(preset, out)).transpose()?;
     let text = named.as_ref().map(|scenario| &*scenario.text);
     let Some(session) = folder.filter(|_| args.resume).and_then(|folder| folder.last_session(text)) else {
+        let named =
+            named.ok_or("error: there is no session to resume\nhelp: begin one: laggard serve PRESET")?;
         if args.resume {
-            out.error(match named {
-                Some(_) => "note: this preset has no session to resume, so a new one begins",
-                None => "error: there is no session to resume\nhelp: begin one: laggard serve PRESET",
-            });
+            out.error("note: this preset has no session to resume, so a new one begins");
         }
-        return named.map(|scenario| (scenario, None));
+        return Ok((named, None));
     };
-    let opened = session.open().map_err(|why| {
+    let (run, file) = session.open().map_err(|why| {
         let help = "leave out --resume to begin a new session";
-        out.error(&format!("error: {} cannot be resumed: {why}\nhelp: {help}", session.path.display()));
-    });
-    let (run, file) = opened.ok()?;
-    Some((Arc::clone(&run.scenario), Some((Arc::new(run), file))))
+        format!("error: {} cannot be resumed: {why}\nhelp: {help}", session.path.display())
+    })?;
+    Ok((Arc::clone(&run.scenario), Some((Arc::new(run), file))))
 }
 
 /// Returns when the session is back. Requests wait at the port meanwhile.

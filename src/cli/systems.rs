@@ -5,7 +5,7 @@ use std::{io::IsTerminal as _, iter};
 
 use serde_json::{Value, json};
 
-use super::output::ConsoleOutput;
+use super::output::{CliResult, ConsoleOutput};
 use crate::scenario::{
     problem::{nearest, quoted},
     systems::{DefaultSource, PROFILES, SystemProfile, all_settings, find_profile},
@@ -17,13 +17,10 @@ const NO_SETTING: &str = "-";
 const UNDOCUMENTED: &str = "*";
 
 #[expect(clippy::fn_params_excessive_bools, reason = "as the command line has it")]
-pub(super) fn systems(name: Option<&str>, as_json: bool, out: &mut ConsoleOutput) -> u8 {
+pub(super) fn systems(name: Option<&str>, as_json: bool, out: &mut ConsoleOutput) -> CliResult {
     let wanted: Vec<&SystemProfile> = match name {
         None => PROFILES.iter().collect(),
-        Some(name) => match find_profile(name) {
-            Some(profile) => vec![profile],
-            None => return unknown_system(name, out),
-        },
+        Some(name) => vec![find_profile(name).ok_or_else(|| unknown_system(name))?],
     };
     let text = if as_json {
         format!("{:#}\n", Value::Array(wanted.iter().map(|profile| to_json(profile)).collect()))
@@ -33,17 +30,16 @@ pub(super) fn systems(name: Option<&str>, as_json: bool, out: &mut ConsoleOutput
         let table = side_by_side(&wanted);
         if widest(&table) <= terminal_width() { table } else { one_by_one(&wanted) }
     };
-    out.print(&text);
-    0
+    out.write_output(&text, None)
 }
 
-fn unknown_system(name: &str, out: &mut ConsoleOutput) -> u8 {
+fn unknown_system(name: &str) -> String {
     let names = || PROFILES.iter().map(|profile| profile.name);
     let help = nearest(name, names()).map_or_else(
         || format!("the systems are {}", names().map(quoted).collect::<Vec<_>>().join(", ")),
         |near| format!("did you mean `laggard systems {near}`?"),
     );
-    out.refuse(&format!("error: no system is called {}\n{help}", quoted(name)))
+    format!("error: no system is called {}\n{help}", quoted(name))
 }
 
 /// The columns of the terminal, or those in `COLUMNS`; a file or a pipe has no limit.

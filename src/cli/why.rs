@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::{
     long_run::with_progress_message,
-    output::{ConsoleOutput, EXIT_REFUSED},
+    output::{CliResult, ConsoleOutput},
 };
 use crate::{
     action::Command,
@@ -41,31 +41,24 @@ pub(super) fn why(
     (what, at): (&str, Option<SimTime>),
     form: ExplanationFormat,
     out: &mut ConsoleOutput,
-) -> u8 {
+) -> CliResult {
     let mut timeline =
         with_progress_message(&scenario.title, scenario, || lab::run(scenario, seed, |_, _| {})).timeline;
     if let Some(at) = at {
         let end = timeline.position().at;
         if at > end {
-            out.error(&format!(
+            return Err(format!(
                 "error: --at {at}: the run is over at {end}, and nothing happens after that\n\
                  help: name an earlier time, or leave --at out"
             ));
-            return EXIT_REFUSED;
         }
         timeline.seek_time(at);
     }
-    let question = match parse_question(&mut timeline, what) {
-        Ok(question) => question,
-        Err(problem) => {
-            out.error(&format!("error: --why {}: {problem}", quoted(what)));
-            return EXIT_REFUSED;
-        }
-    };
+    let question = parse_question(&mut timeline, what);
+    let question = question.map_err(|problem| format!("error: --why {}: {problem}", quoted(what)))?;
     let (sentences, findings) = answer(&timeline, &question);
     if form == ExplanationFormat::Json {
-        out.print(&format!("{}\n", to_json(what, &timeline, &findings, &sentences)));
-        return 0;
+        return out.write_output(&format!("{}\n", to_json(what, &timeline, &findings, &sentences)), None);
     }
     for sentence in sentences {
         out.print(&format!("{sentence}\n"));
@@ -74,7 +67,7 @@ pub(super) fn why(
         let sets = tried.change.set.iter().map(|set| format!(" --set {}", shell_quote(set)));
         out.print(&format!(" {}\n", sets.collect::<String>()));
     }
-    0
+    Ok(0)
 }
 
 enum WhyQuestion {

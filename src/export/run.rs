@@ -9,7 +9,7 @@ use crate::{
     check::run_history::{Recorder, RunHistory, Unmodelled},
     lab::{self, CannotTravel, Snapshot, Timeline},
     scenario::Scenario,
-    sim::Fact,
+    sim::{Fact, Simulation},
 };
 
 use super::{csv, edn, json, shiviz, words::NameLookup};
@@ -44,6 +44,14 @@ pub enum ExportError {
     CannotReplay(CannotTravel),
 }
 
+pub fn find_key(simulation: &Simulation, name: &str) -> Result<KeyId, ExportError> {
+    let keys = simulation.keys();
+    keys.iter()
+        .position(|key| **key == *name)
+        .map(KeyId::at)
+        .ok_or_else(|| ExportError::NoSuchKey(keys.to_vec()))
+}
+
 impl ExportedRun {
     /// Plays `scenario` as `laggard run` does. Messages are recorded only for ShiViz.
     pub fn from_scenario(scenario: &Arc<Scenario>, seed: Seed, format: ExportFormat) -> Self {
@@ -76,16 +84,10 @@ impl ExportedRun {
         Self { timeline, history: recorder.finish(), seed, shiviz: log.map(|log| log.text()) }
     }
 
-    pub(super) fn key(&self, name: &str) -> Result<KeyId, ExportError> {
-        let keys = self.timeline.simulation().keys();
-        let index = keys.iter().position(|key| &**key == name).and_then(|place| u32::try_from(place).ok());
-        index.map(KeyId).ok_or_else(|| ExportError::NoSuchKey(keys.to_vec()))
-    }
-
     /// The run as text. `key` limits it to one key's operations, in formats that have operations.
     pub fn text(&self, format: ExportFormat, key: Option<&str>) -> Result<String, ExportError> {
-        let key = key.map(|name| self.key(name)).transpose()?;
         let simulation = self.timeline.simulation();
+        let key = key.map(|name| find_key(simulation, name)).transpose()?;
         let names = NameLookup { simulation, names: &simulation.names() };
         match format {
             ExportFormat::Shiviz => Ok(self.shiviz.clone().unwrap_or_default()),

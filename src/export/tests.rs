@@ -151,7 +151,7 @@ fn a_run_read_back_from_edn_is_judged_as_the_run_itself() {
         let keys = run.timeline.simulation().keys().to_vec();
         for key in std::iter::once(None).chain(keys.iter().map(|key| Some(&**key))) {
             let Ok(text) = run.text(ExportFormat::Edn, key) else { continue };
-            let id = key.map(|key| run.key(key).expect("a key"));
+            let id = key.map(|key| find_key(run.timeline.simulation(), key).expect("a key"));
             let modelled = run.history.modelled(id, run.timeline.simulation()).expect("it was written");
             let itself = verdicts(modelled.model, modelled.recorded());
             let read = histories::read(text.as_bytes(), None)

@@ -9,11 +9,11 @@ use crate::{
         args::{ExportArgs, ThemeArg},
         given::{export_error, load, parse_time},
         long_run::with_progress_message,
-        output::{ConsoleOutput, EXIT_REFUSED},
+        output::{CliResult, ConsoleOutput},
     },
-    export::ExportError,
-    lab::{self, RunReport, Timeline},
-    scenario::{Scenario, problem::quoted},
+    export::find_key,
+    lab::{self, RunReport},
+    scenario::problem::quoted,
     terminal::{
         cast::{AsciicastVersion, AsciicastWriter},
         screen::Screen,
@@ -48,25 +48,23 @@ struct PictureExport {
 }
 
 impl PictureExport {
-    /// Plays the preset as the arguments say, and prints errors.
-    fn of(args: &ExportArgs, out: &mut ConsoleOutput) -> Option<Self> {
-        Self::try_of(args, out).map_err(|problem| problem.map(|problem| out.error(&problem))).ok()
-    }
-
-    fn try_of(args: &ExportArgs, out: &mut ConsoleOutput) -> Result<Self, Option<String>> {
+    /// Plays the preset as the arguments say.
+    fn of(args: &ExportArgs, out: &mut ConsoleOutput) -> CliResult<Self> {
         let time =
             |text: &Option<String>, flag| text.as_deref().map(|text| parse_time(text, flag)).transpose();
         let (from, at, options) =
             (time(&args.picture.from, "--from")?, time(&args.picture.at, "--at")?, render_options(args)?);
-        let scenario = load(&args.preset, out).ok_or(None)?;
+        let scenario = load(&args.preset, out)?;
         let seed = args.seed.map_or(scenario.seed, Seed);
         let report = with_progress_message(&args.preset, &scenario, || lab::run(&scenario, seed, |_, _| {}));
-        let focus = focus_key(args, &scenario, &report.timeline)?;
+        let named =
+            |name| find_key(report.timeline.simulation(), name).map_err(|why| export_error(&why, name));
+        let focus = args.key.as_deref().map_or(Ok(scenario.focus), named)?;
         let (from, at) = (from.unwrap_or_default(), at.unwrap_or(report.timeline.end().at));
         if from > at {
-            return Err(Some(format!(
+            return Err(format!(
                 "error: --from {from} is later than the end, {at}\nhelp: begin earlier, or say with --at where to end"
-            )));
+            ));
         }
         Ok(Self { report, options, focus, from, at })
     }
@@ -82,8 +80,8 @@ impl PictureExport {
     }
 }
 
-pub(super) fn export_svg(args: &ExportArgs, out: &mut ConsoleOutput) -> u8 {
-    let Some(export) = PictureExport::of(args, out) else { return EXIT_REFUSED };
+pub(super) fn export_svg(args: &ExportArgs, out: &mut ConsoleOutput) -> CliResult {
+    let export = PictureExport::of(args, out)?;
     if !args.animate {
         return out.write_output(&still_svg(&export), args.output.as_deref());
     }
@@ -91,7 +89,7 @@ pub(super) fn export_svg(args: &ExportArgs, out: &mut ConsoleOutput) -> u8 {
     if let Some(text) = pictures.find(|text| text.len() <= MAX_BYTES) {
         return out.write_output(&text, args.output.as_deref());
     }
-    out.refuse(&format!(
+    Err(format!(
         "error: this part of the run takes more than {} kB in motion\nhelp: a shorter stretch (--from, --at), a smaller --size, or --format cast",
         MAX_BYTES / 1_000
     ))
@@ -122,17 +120,7 @@ fn animated_svg(export: &PictureExport, frame_interval: SimDuration) -> String {
     moving.render(length, &format!("laggard: {}, in motion", export.title()))
 }
 
-/// The named key, else the preset's.
-fn focus_key(args: &ExportArgs, scenario: &Scenario, timeline: &Timeline) -> Result<KeyId, String> {
-    let Some(name) = &args.key else { return Ok(scenario.focus) };
-    let keys = timeline.simulation().keys();
-    match keys.iter().position(|key| **key == **name) {
-        Some(index) => Ok(KeyId(u32::try_from(index).unwrap_or(u32::MAX))),
-        None => Err(export_error(&ExportError::NoSuchKey(keys.to_vec()), name)),
-    }
-}
-
-fn render_options(args: &ExportArgs) -> Result<RenderOptions, String> {
+fn render_options(args: &ExportArgs) -> CliResult<RenderOptions> {
     let size = args.picture.size.as_deref().map(parse_size).transpose()?.unwrap_or(DEFAULT_SIZE);
     let theme =
         Theme::new(args.picture.theme.and_then(ThemeArg::kind).unwrap_or(ThemeKind::Dark), ColourDepth::True);
@@ -146,7 +134,7 @@ fn render_options(args: &ExportArgs) -> Result<RenderOptions, String> {
     })
 }
 
-fn parse_size(text: &str) -> Result<Size, String> {
+fn parse_size(text: &str) -> CliResult<Size> {
     let parse = |(width, height): (&str, &str)| {
         let size = Size { width: width.trim().parse().ok()?, height: height.trim().parse().ok()? };
         let fits = (1..=MAX_SIZE.width).contains(&size.width) && (1..=MAX_SIZE.height).contains(&size.height);
@@ -162,8 +150,12 @@ fn parse_size(text: &str) -> Result<Size, String> {
 
 /// Records the run for terminal players: ten frames a second of virtual time, with time to read each
 /// sentence. A frame without changes takes no line.
-pub(super) fn export_cast(args: &ExportArgs, version: AsciicastVersion, out: &mut ConsoleOutput) -> u8 {
-    let Some(export) = PictureExport::of(args, out) else { return EXIT_REFUSED };
+pub(super) fn export_cast(
+    args: &ExportArgs,
+    version: AsciicastVersion,
+    out: &mut ConsoleOutput,
+) -> CliResult {
+    let export = PictureExport::of(args, out)?;
     let size = export.options.size;
     let mut screen = Screen::new(Vec::new(), size);
     let mut cast = AsciicastWriter::new(version);

@@ -8,7 +8,7 @@ use crate::{
     check::linear::{Budget, HistoryVerdict, OverallVerdict},
     cli::{
         args::AppearanceArgs,
-        output::{ConsoleOutput, EXIT_REFUSED},
+        output::{CliResult, ConsoleOutput},
         screen,
         serve::runtime,
         settings::ScreenConfig,
@@ -32,23 +32,18 @@ pub(super) fn run(
     threads: NonZeroUsize,
     look: &AppearanceArgs,
     out: &mut ConsoleOutput,
-) -> u8 {
-    let Some(appearance) = screen::resolve_appearance(ScreenConfig::from_appearance(look), out) else {
-        return EXIT_REFUSED;
-    };
+) -> CliResult {
+    let appearance = screen::resolve_appearance(ScreenConfig::from_appearance(look))?;
     // Sorts the operations before the screen takes the terminal.
     let viewer = HistoryViewer::new(imported, budget);
-    let mut guard = match TerminalGuard::enter(appearance.mouse) {
-        Ok(guard) => guard,
-        Err(error) => {
-            let why = match &error {
-                EnterError::NoTerminal => "there is no terminal to draw on",
-                EnterError::Unsupported(why) => why,
-                EnterError::Refused(_) => return out.refuse(&format!("laggard: {error}")),
-            };
-            return out.refuse(&format!("laggard: {why}; without --screen the verdict is printed"));
-        }
-    };
+    let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| {
+        let why = match &error {
+            EnterError::NoTerminal => "there is no terminal to draw on",
+            EnterError::Unsupported(why) => why,
+            EnterError::Refused(_) => return format!("laggard: {error}"),
+        };
+        format!("laggard: {why}; without --screen the verdict is printed")
+    })?;
     let result = runtime().and_then(|runtime| {
         runtime.block_on(async {
             let start = LaboratoryOptions {
@@ -67,15 +62,12 @@ pub(super) fn run(
         })
     });
     drop(guard);
-    match result {
-        Ok((0, verdicts)) => verdict_exit_code(verdicts.get().map_or_else(
-            || {
-                out.error("left before every key was judged: the verdict is unknown");
-                OverallVerdict::Unknown
-            },
-            HistoryVerdict::overall,
-        )),
-        Ok((ended, _)) => ended,
-        Err(error) => out.refuse(&format!("laggard: {error}")),
+    let (ended, verdicts) = result.map_err(|error| format!("laggard: {error}"))?;
+    let verdict = verdicts.get().map(HistoryVerdict::overall);
+    if ended != 0 {
+        return Ok(ended);
+    } else if verdict.is_none() {
+        out.error("left before every key was judged: the verdict is unknown");
     }
+    Ok(verdict_exit_code(verdict.unwrap_or(OverallVerdict::Unknown)))
 }
