@@ -68,6 +68,39 @@ fn the_log_replayed_in_a_fresh_timeline_is_the_same_run() {
 }
 
 #[test]
+fn a_replay_passes_every_moment_of_the_run_and_knows_no_later_command() {
+    for_plans(60, 11, 60, |plan| {
+        let (mut live, line) = (start(&plan), played(&plan));
+        let mut again = line.restarted();
+        for step in &plan.moves {
+            make(&mut live, step);
+            again.replay_to(&line, live.position());
+            prop_assert_eq!((again.log(), again.end()), (live.log(), live.end()));
+            prop_assert_eq!(picture(&again), picture(&live));
+        }
+        prop_assert_eq!(facts(&again), facts(&live));
+        Ok(())
+    });
+}
+
+#[test]
+fn a_replay_stops_at_a_command_that_is_refused_or_out_of_place() {
+    let mut line = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
+    line.advance_to(SimTime(1_000));
+    line.apply(Command::Fault(NodeFault::Crash, NodeId(1)), CommandSource::Program).expect("it runs");
+    let crash = &line.log()[0];
+    let refused = LoggedCommand { command: Command::Fault(NodeFault::Restart, NodeId(1)), ..crash.clone() };
+    let misplaced =
+        LoggedCommand { at: RunPosition { step: crash.at.step + 1, ..crash.at }, ..crash.clone() };
+    for log in [[refused], [misplaced]] {
+        let (mut again, end) = (line.restarted(), RunPosition::end_of_instant(crash.at.at));
+        while again.replay_step(&log, end) == Ok(true) {}
+        assert_eq!(again.replay_step(&log, end), Err(&log[0]));
+        assert_eq!((again.position(), again.log().len()), (crash.at, 0));
+    }
+}
+
+#[test]
 fn seeking_anywhere_shows_what_was_there_and_coming_back_loses_nothing() {
     for_plans(60, 2, 60, |plan| {
         let mut timeline = start(&plan);
