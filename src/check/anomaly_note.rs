@@ -114,9 +114,12 @@ impl AnomalyNote {
             ),
             AnomalyDetail::BrokenRead { guarantee, asked, found, missed, since } => {
                 let verb = if *guarantee == SessionGuarantee::MonotonicReads { "read" } else { "written" };
+                // Two readings of a counter may have the same value and the same newest update.
                 let missed = names.write(missed);
+                let looks_same = found.versions().iter().any(|version| names.write(version) == missed);
                 let before = since.map(|at| Evidence { at, text: format!("{client} had {verb} {missed}") });
-                (before, format!("{}, without {missed}", read(asked, found)))
+                let lacked = if looks_same { "an update that the earlier result included" } else { &missed };
+                (before, format!("{}, without {lacked}", read(asked, found)))
             }
             AnomalyDetail::BrokenOrder { guarantee, shown, lacked } => {
                 let verb = if *guarantee == SessionGuarantee::WritesFollowReads { "read" } else { "wrote" };

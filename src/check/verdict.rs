@@ -75,6 +75,8 @@ pub enum LossReason {
     TombstonePurged,
     /// The replicas that kept it lost it, with a disk or in a crash.
     StorageLost,
+    /// It was acknowledged for a hint, or while it waited, and never reached the store of a replica.
+    NeverStored,
 }
 
 impl LossReason {
@@ -88,6 +90,7 @@ impl LossReason {
             Self::RolledBack => "rolled back to follow the primary",
             Self::TombstonePurged => "its tombstone was forgotten",
             Self::StorageLost => "the replicas that kept it lost their disk or their memory",
+            Self::NeverStored => "no replica ever stored it",
         }
     }
 }

@@ -241,7 +241,15 @@ fn a_rollback_also_takes_the_writes_that_the_ledger_has_forgotten() {
 }
 
 #[test]
-fn the_order_of_writes_is_judged_after_a_lost_disk_and_under_a_wrong_clock() {
+fn the_order_of_writes_is_judged_after_a_lost_disk_under_a_wrong_clock_and_at_a_new_replica() {
     play(case!("ledger-order-after-disk"));
     play(case!("ledger-order-by-skew"));
+    play(case!("ledger-order-after-growth"));
+}
+
+#[test]
+fn a_write_that_only_an_expired_hint_kept_is_not_blamed_on_a_disk() {
+    let timeline = play(case!("ledger-never-stored")).timeline;
+    let losses = timeline.ledger().losses(timeline.simulation());
+    assert_eq!(losses.iter().map(|loss| loss.reason).collect::<Vec<_>>(), [LossReason::NeverStored]);
 }

@@ -5,8 +5,8 @@
 //! read that one before, or if it was made on top of it. The order in which a client reads two writes makes neither newer.
 //!
 //! Monotonic writes and writes follow reads are judged at the replicas. They are broken when a replica shows a write without one
-//! that must come before it, even if no client reads there. A replica that has lost its disk is judged as any other. One that
-//! gets a key because N has grown is not judged by a client's writes that all earlier replicas of the key had.
+//! that must come before it, even if no client reads there. A replica that has lost its disk is judged as any other, and so is
+//! one that gets a key because N has grown.
 
 use std::sync::Arc;
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::{
     client_history::KeySession,
     forgotten::ForgottenWrites,
-    write_record::{LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest},
+    write_record::{LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest, WriteStorage},
 };
 use crate::{
     base::{ClientId, KeyId, NodeId, NodeSet, PushWith, RunPosition, SimDuration, SimTime, WriteId},
@@ -39,7 +39,7 @@ pub(super) struct KeyHistory {
     common: (u64, usize),
     /// The newest tombstone that a replica has purged.
     pub(super) purged_tombstone: Option<Arc<Version>>,
-    /// Replicas that have lost data, and so come to reflect old writes once more.
+    /// Replicas that have lost data or got the key late, and so come to reflect old writes after all others.
     pub(super) wiped: Vec<NodeId>,
     /// The digest of a state that misses no write. A new write resets it.
     pub(super) fresh_digest: Option<u64>,
@@ -184,6 +184,7 @@ impl KeyHistory {
             dropped_for: None,
             overwrite_reason: None,
             removal: None,
+            storage: WriteStorage::Nowhere,
             loss: LossStatus::Unsuspected,
             unbroken_pasts: request.map_or([0; 2], |request| request.pasts),
             dropped_copies: Vec::new(),
@@ -277,6 +278,11 @@ impl KeyHistory {
         for record in &mut self.writes[first..] {
             let is_awaited = (record.missing > 0 || is_wiped) && record.reflected(node).is_none();
             let is_same = digest == KeyState::digest_of_write(record.id);
+            if record.storage != WriteStorage::Replica
+                && (is_same || self.conflicts.uses_log_order() || held.contains(&record.version))
+            {
+                record.storage = WriteStorage::Replica;
+            }
             if !is_awaited || !is_same && !held.reflects(&record.version, self.conflicts) {
                 continue;
             }
@@ -318,6 +324,14 @@ impl KeyHistory {
         self.first_active = 0;
     }
 
+    /// A hint with this write has begun or expired.
+    pub(super) fn set_storage(&mut self, write: WriteId, storage: WriteStorage) {
+        if let Some(record) = self.record_mut(write).filter(|record| record.storage != WriteStorage::Replica)
+        {
+            record.storage = storage;
+        }
+    }
+
     /// A replica has purged this tombstone.
     pub(super) fn purge(&mut self, write: WriteId) {
         self.first_active = 0;
@@ -340,6 +354,9 @@ impl KeyHistory {
         if owners == self.owners {
             return;
         }
+        // A new replica lacks old writes, as one with a new disk does.
+        let is_new = |node: &&NodeId| !self.owner_set.contains(**node) && !self.wiped.contains(node);
+        self.wiped.extend(owners.iter().filter(is_new).collect::<Vec<_>>());
         (self.owner_set, self.owners, self.first_active) = (owners.iter().copied().collect(), owners, 0);
         let held = |node: &NodeId| simulation.held(*node, self.key);
         self.owners.iter().for_each(|node| self.digests[node.index()] = held(node).digest());

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::{
     client_history::{PASTS, PastKind, RecentOperation},
     state::{FinishedOperation, Ledger, OpenRequest, ReadRecord},
-    write_record::{WriteRecord, WriteReply, WriteRequest},
+    write_record::{WriteRecord, WriteReply, WriteRequest, WriteStorage},
 };
 use crate::{
     action::{Command, NodeFault, NodeStatus, SettingChange, SharedOperation},
@@ -106,10 +106,16 @@ impl Ledger {
                 // The replica reflects a version that has lost there.
                 self.on_state((node, key, simulation.held(node, key).digest()), at, simulation);
             }
-            EventKind::HintStored { key, write, over: Some((loser, relation)), .. } => {
-                self.on_drop(key, loser, (write, relation), at);
+            EventKind::HintStored { key, write, over, .. } => {
+                self.keys[key.index()].set_storage(write, WriteStorage::Hint);
+                if let Some((loser, relation)) = over {
+                    self.on_drop(key, loser, (write, relation), at);
+                }
             }
-            EventKind::HintExpired { .. } => self.suspect_all(),
+            EventKind::HintExpired { key, write, .. } => {
+                self.keys[key.index()].set_storage(write, WriteStorage::Nowhere);
+                self.suspect_all();
+            }
             EventKind::Redirected { op, to, .. } => {
                 self.open.get_mut(op).into_iter().for_each(|it| it.node = to);
             }
@@ -139,17 +145,21 @@ impl Ledger {
                 self.add_keys_and_clients(simulation);
                 self.anomalies.set_names(simulation.names());
                 if let Command::Set(SettingChange::Copies(_)) = **command {
-                    // A hint for a replica that has left its key keeps nothing.
-                    self.suspect_all();
-                    self.disturbed = at.at;
-                    self.keys
-                        .iter_mut()
-                        .for_each(|key| key.change_owners(at.at, simulation, &mut self.times_to_consistency));
-                    self.set_diverged(self.keys.iter().filter(|key| key.replicas_differ()).count(), at.at);
+                    self.on_owners_changed(at.at, simulation);
                 }
             }
             _ => {}
         }
+    }
+
+    fn on_owners_changed(&mut self, at: SimTime, simulation: &Simulation) {
+        // A hint for a replica that has left its key keeps nothing.
+        self.suspect_all();
+        (self.disturbed, self.pasts_are_incomplete) = (at, true);
+        for key in &mut self.keys {
+            key.change_owners(at, simulation, &mut self.times_to_consistency);
+        }
+        self.set_diverged(self.keys.iter().filter(|key| key.replicas_differ()).count(), at);
     }
 
     fn on_fault(

@@ -29,7 +29,7 @@ pub struct Ledger {
     pub(super) written_keys: (ChunkedLog<KeyId, 256>, WriteId),
     pub(super) anomalies: Anomalies,
     pub(super) suspects: LossSuspects,
-    /// A replica has lost data, so it may lack versions that the clients' pasts have dropped.
+    /// A replica has lost data or got new keys, so it may lack versions that the clients' pasts have dropped.
     pub(super) pasts_are_incomplete: bool,
     /// The first write of each member that took one while another member of its set was primary, too.
     pub(super) rival_writes: Vec<(NodeId, Arc<Version>, RunPosition)>,

@@ -35,6 +35,7 @@ pub struct WriteRecord {
     pub(super) overwrite_reason: Option<LossReason>,
     /// [`LossReason::RolledBack`] or [`LossReason::TombstonePurged`], once a replica has removed it so.
     pub(super) removal: Option<LossReason>,
+    pub(super) storage: WriteStorage,
     pub(super) loss: LossStatus,
     /// The lengths of its client's two pasts at its request; 0 once a replica has shown it without that past.
     pub(super) unbroken_pasts: [u32; 2],
@@ -59,6 +60,15 @@ pub(super) enum WriteReply {
     Awaited,
     Failed,
     Acknowledged,
+}
+
+/// The best place that a write has reached.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum WriteStorage {
+    /// Also after its hint has expired.
+    Nowhere,
+    Hint,
+    Replica,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -163,15 +173,18 @@ impl WriteRecord {
 
     /// Meaningless for a write that is not lost.
     pub fn loss_reason(&self) -> LossReason {
-        self.removal.or(self.overwrite_reason).unwrap_or(LossReason::StorageLost)
+        self.removal.or(self.overwrite_reason).unwrap_or(match self.storage {
+            WriteStorage::Nowhere => LossReason::NeverStored,
+            WriteStorage::Hint | WriteStorage::Replica => LossReason::StorageLost,
+        })
     }
 
     /// The outcome of a write of which no copy is left.
     pub(super) fn loss_outcome(&self) -> WriteOutcome {
-        use LossReason::{ClockSkew, RolledBack, StorageLost, TombstonePurged};
+        use LossReason::{ClockSkew, NeverStored, RolledBack, StorageLost, TombstonePurged};
         match (self.loss_reason(), self.dropped_for) {
             (RolledBack, _) => WriteOutcome::RolledBack,
-            (ClockSkew | StorageLost | TombstonePurged, _) => WriteOutcome::Lost,
+            (ClockSkew | NeverStored | StorageLost | TombstonePurged, _) => WriteOutcome::Lost,
             (_, Some((_, CausalOrder::Concurrent, _))) => WriteOutcome::Overwritten,
             _ => WriteOutcome::Lost,
         }
