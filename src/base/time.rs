@@ -71,9 +71,11 @@ impl SimDuration {
     /// This span times `percent` / 100, saturating.
     #[must_use]
     pub fn scaled(self, percent: u32) -> Self {
-        if percent == 100 {
-            return self;
-        }
+        if percent == 100 { self } else { self.multiplied(percent) }
+    }
+
+    #[inline(never)]
+    fn multiplied(self, percent: u32) -> Self {
         let scaled = u128::from(self.0) * u128::from(percent) / 100;
         Self(u64::try_from(scaled).unwrap_or(u64::MAX / 2))
     }

@@ -40,9 +40,8 @@ impl LatencyDistribution {
         }
     }
 
-    /// As [`Self::sample`], but not inlined.
     #[inline(never)]
-    pub(super) fn sample_any(&self, stream: &mut RandomStream) -> SimDuration {
+    fn sample_any(&self, stream: &mut RandomStream) -> SimDuration {
         let duration = SimDuration::from_nanos_f64;
         match self {
             Self::Fixed(span) => *span,

@@ -82,6 +82,11 @@ impl LinkProfile {
         Self { delay, loss, duplicate, order: DeliveryOrder::Unordered }
     }
 
+    /// True if the link neither loses, duplicates nor orders messages.
+    fn only_delays(&self) -> bool {
+        self.loss.is_never() && self.duplicate.is_never() && self.order == DeliveryOrder::Unordered
+    }
+
     fn change(&mut self, change: &LinkChange) {
         match change {
             LinkChange::Delay(delay) => self.delay = delay.clone(),
@@ -220,24 +225,37 @@ impl Network {
         name: MessageSeedKey,
         now: SimTime,
     ) -> DeliveryPlan {
-        let identity = name.identity(from, to);
+        let (identity, profile) = (name.identity(from, to), self.profile(from, to));
+        if !profile.only_delays() {
+            return self.plan_with_faults(seed, (from, to), identity, now);
+        }
         let mut stream = seed.stream(RandomPurpose::MessageFate, identity);
+        stream.skip(2); // The draws for a loss and for a duplicate.
+        let arrives = now + profile.delay.sample(&mut stream).scaled(self.latency_percent);
+        DeliveryPlan { arrives, lost: false, duplicate: None }
+    }
+
+    #[inline(never)]
+    fn plan_with_faults(
+        &mut self,
+        seed: Seed,
+        (from, to): (NodeId, NodeId),
+        identity: [u64; 2],
+        now: SimTime,
+    ) -> DeliveryPlan {
+        let mut stream = seed.stream(RandomPurpose::MessageFate, identity);
+        let percent = self.latency_percent;
         let profile = self.profile(from, to);
         let lost = stream.hits(profile.loss);
         let is_duplicated = stream.hits(profile.duplicate);
-        let arrives = now + profile.delay.sample(&mut stream).scaled(self.latency_percent);
+        let arrives = now + profile.delay.sample(&mut stream).scaled(percent);
         let duplicate = is_duplicated.then(|| {
             let mut stream = seed.stream(RandomPurpose::DuplicateFate, identity);
-            now + profile.delay.sample_any(&mut stream).scaled(self.latency_percent)
+            now + profile.delay.sample(&mut stream).scaled(percent)
         });
-        let plan = DeliveryPlan { arrives, lost, duplicate };
-        if profile.order == DeliveryOrder::Unordered { plan } else { self.keep_order((from, to), plan) }
-    }
-
-    /// Delays a message and its copy until the earlier ones on their link have arrived.
-    #[inline(never)]
-    fn keep_order(&mut self, (from, to): (NodeId, NodeId), plan: DeliveryPlan) -> DeliveryPlan {
-        let DeliveryPlan { arrives, lost, duplicate } = plan;
+        if profile.order == DeliveryOrder::Unordered {
+            return DeliveryPlan { arrives, lost, duplicate };
+        }
         let previous = self.last_arrival.entry((from, to)).or_default();
         let arrives = arrives.max(*previous);
         let duplicate = duplicate.map(|copy| copy.max(arrives));
