@@ -305,7 +305,13 @@ impl Subject for Watched {
         while steps > self.laboratory.timeline().position().step {
             self.laboratory.advance(SimTime(u64::MAX), 256);
             if cpu_time().saturating_sub(self.looked) >= Duration::from_millis(50) {
-                black_box(self.laboratory.snapshot());
+                let snapshot = self.laboratory.snapshot();
+                black_box((
+                    &*snapshot.view,
+                    &*snapshot.convergence,
+                    &*snapshot.losses,
+                    &*snapshot.dropped_messages,
+                ));
                 self.looked = cpu_time();
             }
         }

@@ -1,7 +1,8 @@
 //! What a picture costs, and how soon a seek is on the screen: `cargo bench --bench screen [-- --quick]`.
 //!
 //! CPU time of one thread, in milliseconds. A *frame* is the picture built and the difference to the last one written
-//! into memory; a *snapshot* is what the actor hands out for it. A *seek* is from the key to the bytes: the journey, the
+//! into memory; a *snapshot* is what the actor hands out for it. The first frame of a snapshot computes
+//! the answers that it needs. A *seek* is from the key to the bytes: the journey, the
 //! snapshot, the picture, and the space-time diagram where that is shown. Nothing here fails on time.
 #![expect(clippy::print_stdout, reason = "a benchmark prints its table")]
 
@@ -113,23 +114,12 @@ impl Stage {
         self.screen.draw(|buffer| draw(ui, &snapshot, buffer)).expect("memory")
     }
 
-    /// A picture, and another if the first lacked something.
-    fn show(&mut self) -> usize {
-        let bytes = self.draw();
-        let errands = self.ui.take_pending_requests();
-        if errands.is_empty() {
-            return bytes;
-        }
-        self.obey(errands);
-        bytes + self.draw()
-    }
-
     fn turn_to(&mut self, view: View) {
         let place = View::ALL.iter().position(|other| *other == view).unwrap_or(0);
         for _ in 0..place {
             self.act(Action::NextView);
         }
-        self.show();
+        self.draw();
     }
 }
 
@@ -182,7 +172,7 @@ fn measure_frames(frames: usize) {
                 stage.act(Action::Write);
                 stage.wait(1_000);
                 stage.ask(LaboratoryRequest::Frame);
-                stage.show();
+                stage.draw();
                 let mut still = Times::default();
                 for _ in 0..frames {
                     assert_eq!(still.take(|| stage.draw()), 0, "nothing has changed");
@@ -195,7 +185,6 @@ fn measure_frames(frames: usize) {
                     stage.wait(50);
                     snapshot.take(|| stage.ask(LaboratoryRequest::Frame));
                     bytes += moving.take(|| stage.draw());
-                    stage.show();
                 }
                 println!(
                     "{replicas:>8} {:>8} {:12} {:>16} {:>16} {:>16} {:>8}",
@@ -250,17 +239,17 @@ fn measure_seeks(seeks: usize) {
             let to = stream.index(usize::try_from(head.at.0 / 1_000).unwrap_or(usize::MAX)) as u64 * 1_000;
             random.take(|| {
                 stage.ask(LaboratoryRequest::SeekTime(SimTime(to)));
-                stage.show()
+                stage.draw()
             });
         }
         let mut press = |action| {
             stage.act(Action::ToLatest);
-            stage.show();
+            stage.draw();
             let mut times = Times::default();
             for _ in 0..seeks {
                 times.take(|| {
                     stage.act(action);
-                    stage.show()
+                    stage.draw()
                 });
             }
             assert!(stage.snapshot().is_in_past(), "the keys go back");

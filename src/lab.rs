@@ -5,7 +5,6 @@ mod actor;
 mod awaited_event;
 pub mod chart;
 mod class_copy;
-mod command_log;
 mod command_replay;
 mod command_timing;
 mod comparison;
@@ -29,6 +28,7 @@ mod saved;
 mod script;
 mod server_info;
 mod snapshot;
+mod snapshot_cache;
 mod speed;
 mod step_focus;
 mod suggested_values;
@@ -45,9 +45,8 @@ pub use crate::{
 pub use actor::{ActorHandle, spawn, spawn_with_journal};
 pub use awaited_event::{ANOMALY_SEARCH_LIMIT, AwaitedEvent};
 pub use class_copy::{CopyCall, CopyOperation};
-pub use command_log::SharedCommandLog;
 pub use comparison::CompareWith;
-pub use events::{MAX_EVENTS, TimelineMarkers};
+pub use events::MAX_EVENTS;
 pub use explanation::Explanation;
 pub use freshness::ReplicaFreshness;
 pub use goal_attempt::{GoalAttempt, GoalProgress, check_goal};
@@ -64,7 +63,7 @@ pub use laboratory::{
 pub use link::{LinkError, RunLink};
 pub use narrate::{EventCategory, EventLine, Narrator};
 pub use notification::{Notification, StatusMessage};
-pub use observer_knowledge::{LastKnownState, Observer, ObserverKnowledge, ReplicaReport, ReportKind};
+pub use observer_knowledge::{LastKnownState, Observer, ReplicaReport, ReportKind};
 pub use paused_snapshot::{SnapshotSeries, paused_comparison, paused_snapshot};
 pub use question_outcome::outcome;
 pub use quiescence::why_never;
@@ -73,8 +72,7 @@ pub use saved::encode_session;
 pub use script::{DEFAULT_LIMIT, LessonPrompt, RunTarget, StepResult};
 pub use server_info::{AccessCodes, ClockMode, ServerInfo};
 pub use snapshot::{
-    BranchView, ClockState, Comparison, ComparisonKind, ConvergenceStatus, DroppedMessage,
-    MAX_WRITE_OUTCOMES, Playhead, ScriptView, Snapshot,
+    ClockState, Comparison, ComparisonKind, ConvergenceStatus, DroppedMessage, Playhead, ScriptView, Snapshot,
 };
 pub use speed::Speed;
 pub use step_focus::StepFocus;

@@ -12,6 +12,7 @@
 //! re-executes up to the present instant; *stepping back* only moves the playhead.
 
 mod command_log;
+mod copy;
 mod keyframes;
 mod replay;
 mod rewrite;

@@ -90,7 +90,7 @@ fn a_call_for_a_new_key_costs_the_same_however_many_keys_there_are() {
             };
             handle.call(call).await.expect("an answer");
         }
-        assert!(handle.fresh_snapshot().await.anomaly_counts.0 > keys as u64 / 2, "anomalies hold names");
+        assert!(handle.fresh_snapshot().await.anomaly_counts().0 > keys as u64 / 2, "anomalies hold names");
     };
     assert_linear(250, |keys| {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();

@@ -9,7 +9,7 @@ use std::{
 
 use laggard::{
     base::{RunPosition, Seed, SimDuration},
-    classroom::participants::{AnswerState, Classroom},
+    classroom::participants::{AnswerState, Classroom, ScreenSummary},
     lab::{
         AccessCodes, ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, ServerInfo, Snapshot,
         StaleReadAction, outcome, spawn,
@@ -25,6 +25,7 @@ struct Class {
     runtime: Runtime,
     handle: ActorHandle,
     address: SocketAddr,
+    classroom: Arc<Classroom>,
     /// The name and the cookie of each phone.
     phones: Vec<(String, String)>,
 }
@@ -43,8 +44,9 @@ impl Class {
             LaboratoryOptions { seed, first_stale_read: StaleReadAction::Ignore, clock: ClockState::Stopped };
         let handle = runtime.block_on(async { spawn(Arc::new(scenario.clone()), start).0 });
         let server = Arc::new(ServerInfo { codes, ..server });
-        runtime.spawn(serve::run((listener, server), handle.clone(), Arc::new(Classroom::default())));
-        let mut class = Self { runtime, handle, address, phones: Vec::new() };
+        let classroom = Arc::new(Classroom::default());
+        runtime.spawn(serve::run((listener, server), handle.clone(), Arc::clone(&classroom)));
+        let mut class = Self { runtime, handle, address, classroom, phones: Vec::new() };
         class.phones = names.iter().map(|name| (format!("@{name}"), class.join(name))).collect();
         class
     }
@@ -245,6 +247,21 @@ fn phones_write_the_key_on_the_screen_before_and_after_a_story_and_where_the_pre
         class.request(LaboratoryRequest::Wait(SimDuration::secs(1)));
         assert_eq!(write(), 200);
     }
+}
+
+#[test]
+fn phones_and_metrics_follow_the_key_that_the_screen_shows() {
+    let text = "{title: T, cluster: {replicas: [oslo, lima]}, network: {latency: 1s}, data: {color: blue, size: big}}";
+    let class =
+        Class::open(&Scenario::from_text("keys", text.as_bytes()).expect("a preset"), Seed(1), &["ada"]);
+    let ada = &class.phones[0].1;
+    let read = || serde_json::from_str::<Value>(&class.ask("POST /class", ada, "{}").1).expect("JSON");
+    let has_stale = || class.ask("GET /metrics?code=ADMIN", "", "").1.contains("stale{replica=\"lima\"} 1");
+    assert_eq!(read()["value"], "blue");
+    class.classroom.show(ScreenSummary { key: "size".into(), ..ScreenSummary::default() });
+    assert_eq!((&read()["value"], has_stale()), (&"big".into(), false));
+    assert_eq!(class.ask("PUT /kv/size?at=oslo", ada, "small"), ok("OK"));
+    assert!(has_stale());
 }
 
 #[test]

@@ -100,18 +100,17 @@ impl Meters {
             self.width = FIRST_WIDTH;
         }
         while at.0 / self.width >= BUCKETS as u64 {
-            self.buckets = self
-                .buckets
-                .chunks(2)
-                .map(|pair| pair.iter().copied().reduce(Bucket::joined).unwrap_or_default())
-                .collect();
+            for index in 0..self.buckets.len().div_ceil(2) {
+                let later = self.buckets.get(2 * index + 1).copied().unwrap_or_default();
+                self.buckets[index] = self.buckets[2 * index].joined(later);
+            }
+            self.buckets.truncate(self.buckets.len().div_ceil(2));
             self.width *= 2;
         }
         let index = usize::try_from(at.0 / self.width).unwrap_or(0);
         let (in_flight, diverged) = self.level;
-        while self.buckets.len() <= index {
-            self.buckets.push(Bucket { in_flight, diverged, ..Bucket::default() });
-        }
+        self.buckets
+            .resize(self.buckets.len().max(index + 1), Bucket { in_flight, diverged, ..Bucket::default() });
         self.until = self.buckets.len() as u64 * self.width;
         index
     }

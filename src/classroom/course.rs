@@ -4,7 +4,7 @@
 use std::{path::Path, sync::Arc};
 
 use crate::scenario::{
-    LESSON_PREFIX, Scenario, StepAction,
+    LESSON_PREFIX, Scenario, ScriptStep,
     terms::{GlossaryTerm, TERMS},
 };
 
@@ -37,10 +37,7 @@ pub fn rules(course: &[String]) -> Vec<(String, String)> {
 
 /// All sentences and questions of a lesson, with its rule.
 pub fn sentences(lesson: &Scenario) -> Vec<&str> {
-    let script = lesson.script.iter().filter_map(|step| match &step.action {
-        StepAction::Say(text) | StepAction::Predict { question: text, .. } => Some(&**text),
-        _ => None,
-    });
+    let script = lesson.script.iter().filter_map(ScriptStep::prompt);
     let page = lesson.lesson.iter().flat_map(|lesson| [Some(&*lesson.rule), lesson.beyond.as_deref()]);
     script.chain(page.flatten()).collect()
 }

@@ -58,6 +58,7 @@ pub struct ClassState {
 /// The parts of the screen that phones show, too.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScreenSummary {
+    /// The key that phones read and write. It is empty without a screen.
     pub key: Arc<str>,
     /// The sentence of the lesson.
     pub said: Option<Arc<str>>,

@@ -60,7 +60,7 @@ impl ExportedRun {
 
     /// Replays a session up to the present instant.
     pub fn from_snapshot(snapshot: &Snapshot, format: ExportFormat) -> Result<Self, ExportError> {
-        let log = snapshot.command_log.first(snapshot.commands.0).map_err(ExportError::CannotReplay)?;
+        let log = snapshot.commands_so_far().map_err(ExportError::CannotReplay)?.to_vec();
         let (scenario, seed) = (&snapshot.scenario, snapshot.seed);
         let (timeline, end) = (Timeline::new(Arc::clone(scenario), seed), snapshot.view.position);
         Ok(Self::record(scenario, seed, format, |each| lab::replay(timeline, (&log, end), each)))

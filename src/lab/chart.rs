@@ -8,7 +8,7 @@
 //! cone     what could have caused an event, and what the event could have caused
 //! ```
 //!
-//! [`DiagramCache`] gives snapshots the diagram around the playhead.
+//! [`DiagramCache`] keeps the diagram that a view asked for last.
 
 use std::sync::Arc;
 
@@ -29,40 +29,29 @@ pub use diagram::{
 
 /// The diagram around the playhead. It is built again only if something happened.
 #[derive(Debug, Default)]
-pub(super) struct DiagramCache {
-    width: Option<SimDuration>,
-    last: Option<(DiagramCacheKey, Arc<SpaceTimeDiagram>)>,
-}
+pub(super) struct DiagramCache(Option<(DiagramCacheKey, Arc<SpaceTimeDiagram>)>);
 
-/// The window, the playhead's step, the end of the line, its number of commands, and the key that people look at.
-type DiagramCacheKey = ((SimTime, SimTime), u64, RunPosition, usize, KeyId);
+/// The window, the playhead's step, the number of the line, its end, its number of commands, and the shown key.
+type DiagramCacheKey = ((SimTime, SimTime), u64, u64, RunPosition, usize, KeyId);
 
 impl DiagramCache {
-    pub(super) fn set_width(&mut self, width: Option<SimDuration>) {
-        self.width = width.filter(|width| width.0 > 0);
-        self.last = None;
-    }
-
-    pub(super) fn forget(&mut self) {
-        self.last = None;
-    }
-
-    /// `None` if nobody has set a width.
-    pub(super) fn of(&mut self, timeline: &Timeline, focus: KeyId) -> Option<Arc<SpaceTimeDiagram>> {
+    pub(super) fn of(
+        &mut self,
+        timeline: &Timeline,
+        focus: KeyId,
+        width: SimDuration,
+    ) -> Arc<SpaceTimeDiagram> {
         let RunPosition { step, at } = timeline.position();
-        let window = window(at, self.width?);
+        let window = window(at, width);
         let mut end = timeline.end();
         if !timeline.is_in_past() {
             // Without a future, the time since the last step changes nothing.
             end.at = SimTime::ZERO;
         }
-        let key = (window, step, end, timeline.log().len(), focus);
-        let chart = match self.last.take() {
-            Some((known, chart)) if known == key => chart,
-            _ => Arc::new(SpaceTimeDiagram::of(timeline, window, focus)),
-        };
-        self.last = Some((key, Arc::clone(&chart)));
-        Some(chart)
+        let key = (window, step, timeline.generation(), end, timeline.log().len(), focus);
+        self.0.take_if(|(known, _)| *known != key);
+        let build = || (key, Arc::new(SpaceTimeDiagram::of(timeline, window, focus)));
+        Arc::clone(&self.0.get_or_insert_with(build).1)
     }
 }
 

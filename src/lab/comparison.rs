@@ -12,9 +12,9 @@ use super::{
     ClockState, CommandSource, Snapshot, Timeline,
     command_replay::{CommandReplay, RepeatResult, RepeatedCommand, ReplayDelay},
     command_timing::TimedCommand,
-    events::SnapshotCache,
     quiescence,
     snapshot::{Comparison, ComparisonKind},
+    snapshot_cache::SnapshotCache,
 };
 use crate::{
     action::{Command, SettingChange},
@@ -145,9 +145,6 @@ impl ComparisonRun {
     }
 
     pub(super) fn snapshot(&mut self, line: &Timeline, focus: KeyId, clock: ClockState) -> Comparison {
-        let simulation = self.replay.run.simulation();
-        let is_known = focus.index() < simulation.keys().len();
-        let focus = if is_known { focus } else { simulation.scenario().focus };
         let change = match &self.with {
             CompareWith::Change(change) => Some(change.description.clone()),
             CompareWith::Branch(_) | CompareWith::Setting(_) => None,

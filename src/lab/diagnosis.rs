@@ -20,7 +20,7 @@ mod target;
 mod write_history;
 
 use std::collections::BTreeMap;
-use std::{collections::VecDeque, sync::Arc, task::Poll};
+use std::{collections::VecDeque, task::Poll};
 
 use crate::{
     action::Command,
@@ -38,7 +38,7 @@ use target::PreventionTarget;
 pub use write_history::WriteHistory;
 
 /// The effects of messages if they arrived now, in words.
-pub type DeliveryPreviews = Arc<BTreeMap<MessageId, String>>;
+pub type DeliveryPreviews = BTreeMap<MessageId, String>;
 
 /// How a replica comes to hold the writes that it misses.
 #[derive(Debug, Clone, PartialEq)]

@@ -31,19 +31,17 @@ use std::sync::Arc;
 
 use crate::{
     action::Command,
-    base::{KeyId, SimDuration, SimTime},
-    check::explain,
+    base::{SimDuration, SimTime},
 };
 
 use super::{
-    ClockState, CommandSource, CompareWith, EventLine, LaboratoryRequest, Notification, Observer,
-    ObserverKnowledge, Snapshot, Speed, StatusMessage, Timeline,
+    ClockState, CommandSource, CompareWith, EventLine, LaboratoryRequest, Notification, Snapshot, Speed,
+    StatusMessage, Timeline,
     comparison::ComparisonRun,
     events::events_since,
     quiescence,
     saved::check_texts,
     script::{DEFAULT_LIMIT, RunTarget, StepResult},
-    snapshot::write_outcomes,
 };
 use state::{RunUntil, ScriptAdvance};
 
@@ -112,11 +110,9 @@ impl Laboratory {
         self.fast_forward_to.or_else(|| self.run_until.as_ref().map(|run_until| run_until.target.limit()))
     }
 
-    /// The present instant, with everything that requests asked for.
+    /// The present instant: a copy of the run, and the state of the script, the clock and the diagnoses.
     pub fn snapshot(&mut self) -> Snapshot {
-        self.command_log.follow(&self.timeline);
         self.diagnoses.told_read = self.told_read();
-        let focus = self.shown_key();
         if let Some(pruned) = self.timeline.pruned()
             && self.comparison.take_if(|comparison| comparison.is_over(&self.timeline)).is_some()
         {
@@ -125,19 +121,15 @@ impl Laboratory {
         // Between two snapshots of a fast run, the other run has as many steps to do.
         self.advance_comparison(self.slice.map_or(usize::MAX, |slice| 3 * slice));
         let other_run = self.comparison.as_mut().filter(|run| !run.lags());
-        let comparison = other_run.map(|run| Arc::new(run.snapshot(&self.timeline, focus, self.clock)));
+        let comparison = other_run.map(|run| Arc::new(run.snapshot(&self.timeline, self.focus, self.clock)));
         let (ledger, simulation) = (self.timeline.ledger(), self.timeline.simulation());
         let history = (self.timeline.history(), self.timeline.generation());
-        let fog = self.fog.filter(|by| self.has_observer(*by));
-        let replica = self.diagnoses.replica;
         Snapshot {
-            fog: fog.map(|by| ObserverKnowledge::of(&self.timeline, by, focus)),
-            staleness_explanation: replica.map(|node| explain(node, focus, simulation, ledger)),
-            write_outcomes: write_outcomes(&self.timeline, self.write_outcomes),
-            explanation: self.diagnoses.explanation(&self.timeline, focus),
+            focus_changes: self.focus_changes,
+            explained: self.diagnoses.explained,
+            explanation: self.diagnoses.explanation(&self.timeline),
             told_read: self.diagnoses.told_read,
             convergence_plan: self.diagnoses.convergence_plan(),
-            delivery_previews: self.diagnoses.delivery_previews(&self.timeline),
             clock: self.clock,
             speed: self.speed,
             script: self.script_view(),
@@ -147,16 +139,9 @@ impl Laboratory {
             breakpoint: self.breakpoint.map(|breakpoint| breakpoint.kind),
             verdicts: self.judge.verdicts(history, ledger, simulation),
             notification: self.notification.clone(),
-            command_log: self.command_log.clone(),
             comparison,
-            ..Snapshot::of(&self.timeline, focus, &mut self.cache)
+            ..Snapshot::of(&self.timeline, self.focus, &mut self.cache)
         }
-    }
-
-    /// The focused key. Before the script has named it, the preset's own.
-    fn shown_key(&self) -> KeyId {
-        let is_known = self.focus.index() < self.timeline.simulation().keys().len();
-        if is_known { self.focus } else { self.scenario.focus }
     }
 
     pub fn timeline(&self) -> &Timeline {
@@ -185,7 +170,7 @@ impl Laboratory {
     pub fn advance_diagnoses(&mut self) {
         if self.replay.is_none() {
             self.diagnoses.told_read = self.told_read();
-            self.diagnoses.advance(&self.timeline, self.shown_key(), self.clock);
+            self.diagnoses.advance(&self.timeline, self.clock);
         }
     }
 
@@ -196,9 +181,8 @@ impl Laboratory {
     /// Completes the diagnosis that the user asked for.
     pub fn finish_diagnosis(&mut self) {
         self.diagnoses.told_read = self.told_read();
-        let focus = self.shown_key();
         loop {
-            self.diagnoses.advance_subject(&self.timeline, focus, self.clock);
+            self.diagnoses.advance_subject(&self.timeline, self.clock);
             if self.diagnoses.is_answered() {
                 break;
             }
@@ -273,9 +257,9 @@ impl Laboratory {
                 self.stop();
                 self.fast_forward_to = Some(SimTime(self.timeline.position().at.0.saturating_add(span.0)));
             }
-            Request::RunUntil(goal) => self.run_until(goal, DEFAULT_LIMIT, ClockState::Stopped),
-            Request::RunWithin(goal, limit) => self.run_until(goal, limit, ClockState::Stopped),
-            Request::RunThrough(goal) => self.run_until(goal, DEFAULT_LIMIT, self.chosen_clock),
+            Request::RunUntil(goal, key) => self.run_until(goal, key, DEFAULT_LIMIT, ClockState::Stopped),
+            Request::RunWithin(goal, limit) => self.run_until(goal, self.focus, limit, ClockState::Stopped),
+            Request::RunThrough(goal) => self.run_until(goal, self.focus, DEFAULT_LIMIT, self.chosen_clock),
             Request::RunTo(goal) => self.run_to(goal),
             Request::SeekAnomaly(position) => self.seek_anomaly(position),
             Request::SearchAnomaly(kind) => self.search_anomaly(kind),
@@ -289,19 +273,9 @@ impl Laboratory {
             Request::PreviousSentence => self.previous_sentence(),
             Request::RunScriptTo(step) => self.run_script_to(step),
             Request::Switch(index) => self.start_rewrite(self.timeline.prepare_switch(index)),
-            Request::Focus(key) if key.index() < self.timeline.simulation().keys().len() => {
-                self.focus = key;
-                self.refresh_script_view();
-            }
-            Request::Focus(_) | Request::Frame => {}
-            Request::WriteOutcomes(newest) => self.write_outcomes = newest,
-            Request::Chart(width) => self.cache.diagrams.set_width(width),
+            Request::Frame => {}
             Request::Comparison(with) => self.compare_with(with),
-            Request::Explain(node) => {
-                self.diagnoses.replica = node.filter(|node| node.index() < self.scenario.replicas.len());
-            }
-            Request::PreviewDeliveries => self.diagnoses.preview_deliveries(&self.timeline, self.focus),
-            Request::Fog(by) => self.fog = by.filter(|by| self.has_observer(*by)),
+            Request::Explain(about) => self.diagnoses.explained = about,
             Request::Load(scenario, seed) => {
                 let first_stale_read = self.first_stale_read;
                 self.load(scenario, LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running });
@@ -322,13 +296,6 @@ impl Laboratory {
         self.plan_invitation();
     }
 
-    fn has_observer(&self, by: Observer) -> bool {
-        match by {
-            Observer::Replica(node) => node.index() < self.scenario.replicas.len(),
-            Observer::Client(client) => client.index() < self.timeline.simulation().clients().len(),
-        }
-    }
-
     fn compare_with(&mut self, with: Option<CompareWith>) {
         let run = with.map(|with| ComparisonRun::new(&self.timeline, &self.scenario, with)).transpose();
         match run {
@@ -337,14 +304,12 @@ impl Laboratory {
         }
     }
 
-    /// Puts a fresh laboratory in place of this one. Waiting requests and the contents of snapshots stay.
+    /// Puts a fresh laboratory in place of this one. Waiting requests stay.
     fn replace_with(&mut self, fresh: Self) {
         let old = std::mem::replace(self, fresh);
         self.notification.number += old.notification.number;
         self.run_number = old.run_number + 1;
-        (self.write_outcomes, self.slice) = (old.write_outcomes, old.slice);
-        self.deferred_requests = old.deferred_requests;
-        self.cache.diagrams = old.cache.diagrams;
-        self.cache.diagrams.forget();
+        self.focus_changes += old.focus_changes + 1;
+        (self.slice, self.deferred_requests) = (old.slice, old.deferred_requests);
     }
 }

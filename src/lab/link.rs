@@ -93,8 +93,8 @@ impl RunLink {
     /// A sentence, if the session cannot be saved.
     pub fn to_moment(snapshot: &Snapshot) -> Result<Self, String> {
         let scenario = &snapshot.scenario;
-        let log = snapshot.command_log.first(snapshot.commands.0).map_err(|why| why.to_string())?;
-        let session = saved::encode_session(scenario, snapshot.seed, &log, snapshot.view.position)?;
+        let log = snapshot.commands_so_far().map_err(|why| why.to_string())?;
+        let session = saved::encode_session(scenario, snapshot.seed, log, snapshot.view.position)?;
         let (world, steps) = session.split_at(saved::session_world(&scenario.text).len());
         let moment = steps.split_inclusive('\n').filter(|line| !line.trim_start().starts_with('#')).collect();
         let is_same_world =

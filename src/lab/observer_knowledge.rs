@@ -15,13 +15,6 @@ pub enum Observer {
     Client(ClientId),
 }
 
-#[derive(Debug, Clone, PartialEq)]
-pub struct ObserverKnowledge {
-    pub by: Observer,
-    /// By replica; the entry of an observing replica itself is empty. Or why nobody can tell.
-    pub known: Result<Vec<LastKnownState>, &'static str>,
-}
-
 /// The knowledge of one replica.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct LastKnownState {
@@ -47,13 +40,13 @@ pub enum ReportKind {
     Acknowledges,
 }
 
-impl ObserverKnowledge {
-    pub(super) fn of(timeline: &Timeline, by: Observer, focus: KeyId) -> Self {
-        let known = match by {
-            Observer::Replica(node) => replica_knows(timeline, node, focus),
-            Observer::Client(client) => Ok(client_knows(timeline, client, focus)),
-        };
-        Self { by, known }
+impl Observer {
+    /// By replica; the entry of an observing replica itself is empty. Or why nobody can tell.
+    pub fn knowledge(self, timeline: &Timeline, focus: KeyId) -> Result<Vec<LastKnownState>, &'static str> {
+        match self {
+            Self::Replica(node) => replica_knows(timeline, node, focus),
+            Self::Client(client) => Ok(client_knows(timeline, client, focus)),
+        }
     }
 }
 
@@ -170,8 +163,8 @@ mod tests {
 
     /// When, in seconds, and what the first replica last heard of `other`.
     fn known(timeline: &Timeline, other: usize) -> (Option<u64>, Option<(u64, String)>) {
-        let fog = ObserverKnowledge::of(timeline, Observer::Replica(NodeId(0)), KEY);
-        let known = fog.known.expect("leaderless")[other].clone();
+        let fog = Observer::Replica(NodeId(0)).knowledge(timeline, KEY);
+        let known = fog.expect("leaderless")[other].clone();
         let seconds = |at: SimTime| at.0 / 1_000_000_000;
         let value = |held: &KeyState| held.versions()[0].value.to_string();
         (known.last_message_at.map(seconds), known.report.map(|said| (seconds(said.at), value(&said.held))))
@@ -223,9 +216,9 @@ mod tests {
     fn a_client_knows_what_it_was_answered_and_by_whom() {
         let mut timeline = timeline();
         let known = |timeline: &Timeline| {
-            let fog = ObserverKnowledge::of(timeline, Observer::Client(ClientId(0)), KEY);
+            let fog = Observer::Client(ClientId(0)).knowledge(timeline, KEY);
             let value = |said: ReplicaReport| (said.kind, said.held.versions()[0].value.to_string());
-            let known = fog.known.expect("clients know");
+            let known = fog.expect("clients know");
             known.into_iter().map(|known| known.report.map(value)).collect::<Vec<_>>()
         };
         assert_eq!(known(&timeline), [None, None, None]);

@@ -1,16 +1,10 @@
 //! Snapshots of one instant with the clock stopped, for pictures and handouts.
 
 use super::{
-    ClockState, CompareWith, Comparison, LessonPrompt, Snapshot, Timeline,
-    comparison::ComparisonRun,
-    events::SnapshotCache,
-    snapshot::{MAX_WRITE_OUTCOMES, write_outcomes},
+    ClockState, CompareWith, Comparison, LessonPrompt, Snapshot, Timeline, comparison::ComparisonRun,
+    snapshot_cache::SnapshotCache,
 };
-use crate::{
-    base::{KeyId, SimDuration},
-    check::ConsistencyChecker,
-    scenario::PresetChange,
-};
+use crate::{base::KeyId, check::ConsistencyChecker, scenario::PresetChange};
 
 /// Makes many snapshots of one line, more cheaply than [`paused_snapshot`].
 #[derive(Debug, Default)]
@@ -31,17 +25,9 @@ pub fn paused_comparison(line: &Timeline, change: PresetChange, focus: KeyId) ->
     Some(other.snapshot(line, focus, ClockState::Stopped))
 }
 
-/// The instant at the playhead, with the clock stopped. `chart` is the width of the space-time diagram around it,
-/// `said` the sentence that the preset's script says there.
-pub fn paused_snapshot(
-    timeline: &Timeline,
-    focus: KeyId,
-    chart: Option<SimDuration>,
-    said: Option<LessonPrompt>,
-) -> Snapshot {
-    let mut cache = SnapshotCache::default();
-    cache.diagrams.set_width(chart);
-    let mut snapshot = snapshot(timeline, focus, &mut cache);
+/// The instant at the playhead, with the clock stopped. `said` is the sentence that the preset's script says there.
+pub fn paused_snapshot(timeline: &Timeline, focus: KeyId, said: Option<LessonPrompt>) -> Snapshot {
+    let mut snapshot = snapshot(timeline, focus, &mut SnapshotCache::default());
     snapshot.script.said = said;
     snapshot
 }
@@ -49,7 +35,6 @@ pub fn paused_snapshot(
 fn snapshot(timeline: &Timeline, focus: KeyId, cache: &mut SnapshotCache) -> Snapshot {
     let history = (timeline.history(), timeline.generation());
     Snapshot {
-        write_outcomes: write_outcomes(timeline, MAX_WRITE_OUTCOMES),
         verdicts: ConsistencyChecker::default().verdicts(history, timeline.ledger(), timeline.simulation()),
         ..Snapshot::of(timeline, focus, cache)
     }

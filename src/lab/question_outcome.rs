@@ -1,21 +1,19 @@
 //! The right answer to a question for the class, taken from how its read or write really ended, or from a `judge` step.
 
 use crate::{
-    action::Command,
     classroom::participants::AnswerState,
     data::Value,
     scenario::{PredictionChoice, StepAction},
 };
 
-use super::Snapshot;
+use super::{Snapshot, step_focus::answering_step};
 
 /// `after` is the step after the question. The result is worded like a choice if it equals one, and `None` until the
 /// operation is done.
 pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
     let steps = snapshot.scenario.script.iter().enumerate().skip(after);
-    let steps = steps.take_while(|(_, step)| !matches!(step.action, StepAction::Predict { .. }));
-    if let Some((index, _)) = steps.clone().find(|(_, step)| matches!(step.action, StepAction::Judge { .. }))
-    {
+    let mut steps = steps.take_while(|(_, step)| !matches!(step.action, StepAction::Predict { .. }));
+    if let Some((index, _)) = steps.find(|(_, step)| matches!(step.action, StepAction::Judge { .. })) {
         let judged = snapshot
             .script
             .judged
@@ -23,20 +21,10 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
             .filter(|(step, _)| *step == index && snapshot.script.next > index);
         return judged.map(|(_, choice)| AnswerState::Known(choice.clone()));
     }
-    let reads = steps.filter_map(|(index, step)| match &step.action {
-        StepAction::Request { command: Command::Submit(read), returns } => {
-            Some((index, read, returns.as_ref()))
-        }
-        _ => None,
-    });
-    // An operation with an expected answer belongs to the question, else a read that follows at once.
-    let is_answer = |(index, _, returns): &(usize, _, Option<_>)| returns.is_some() || *index == after;
-    let reads: Vec<_> = reads.filter(is_answer).collect();
-    let expecting = reads.iter().find(|(.., returns)| returns.is_some());
-    let Some((index, read, expected)) = expecting.or(reads.first()) else {
+    let Some((index, read, expected)) = answering_step(&snapshot.scenario.script, after) else {
         return Some(AnswerState::Unspecified);
     };
-    if snapshot.script.next <= *index {
+    if snapshot.script.next <= index {
         return None;
     }
     let operation = snapshot.operations.operations.iter().rev().find(|operation| {
@@ -59,6 +47,6 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
     let found = operation.versions().iter().flat_map(|version| version.value.elements());
     let found = sorted(found.cloned().collect());
     // The preset has the values in the order of the choice.
-    let expected = expected.filter(|expected| sorted((*expected).clone()) == found);
+    let expected = expected.filter(|expected| sorted(expected.to_vec()) == found);
     Some(AnswerState::Known(PredictionChoice::describe(expected.unwrap_or(&found)).into()))
 }

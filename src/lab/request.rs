@@ -9,7 +9,7 @@ use crate::{
     scenario::Scenario,
 };
 
-use super::{AwaitedEvent, CommandSource, CompareWith, Observer, Speed};
+use super::{AwaitedEvent, CommandSource, CompareWith, Speed};
 
 #[derive(Debug, Clone)]
 pub enum LaboratoryRequest {
@@ -30,8 +30,8 @@ pub enum LaboratoryRequest {
     CancelReplay,
     /// Lets this much time pass, as fast as possible, and stops the clock there.
     Wait(SimDuration),
-    /// Plays until the condition holds, then pauses.
-    RunUntil(Condition),
+    /// Plays until the condition holds, then pauses. Its description names every key but this one, which people look at.
+    RunUntil(Condition, KeyId),
     /// As [`Self::RunUntil`], with a limit.
     RunWithin(Condition, SimDuration),
     /// As [`Self::RunUntil`], but afterwards the clock is as the user last chose it.
@@ -59,17 +59,8 @@ pub enum LaboratoryRequest {
     RunScriptTo(usize),
     /// Goes to a branch, by its index.
     Switch(usize),
-    Focus(KeyId),
-    /// Explains this replica in every snapshot, or none.
-    Explain(Option<NodeId>),
-    /// Finds out what each message on its way would do if it arrived now.
-    PreviewDeliveries,
-    /// Shows the knowledge of this observer in every snapshot, or of none.
-    Fog(Option<Observer>),
-    /// Puts the outcomes of this many newest operations into every snapshot.
-    WriteOutcomes(usize),
-    /// Puts a space-time diagram of this width into every snapshot, or none.
-    Chart(Option<SimDuration>),
+    /// Tries what would help this replica with this key, and explains it in every snapshot; or none.
+    Explain(Option<(NodeId, KeyId)>),
     /// Shows another run beside the line, or none.
     Comparison(Option<CompareWith>),
     /// Publishes a snapshot, for an animation between two events.
@@ -81,16 +72,6 @@ pub enum LaboratoryRequest {
 impl LaboratoryRequest {
     /// False if it changes only the contents of snapshots.
     pub(super) fn changes_the_run(&self) -> bool {
-        !matches!(
-            self,
-            Self::CancelReplay
-                | Self::Frame
-                | Self::Focus(_)
-                | Self::Explain(_)
-                | Self::PreviewDeliveries
-                | Self::Fog(_)
-                | Self::WriteOutcomes(_)
-                | Self::Chart(_)
-        )
+        !matches!(self, Self::CancelReplay | Self::Frame | Self::Explain(_))
     }
 }

@@ -1,80 +1,74 @@
-//! A snapshot: everything that the screen, the server and the exports show of one instant. It is plain data, so drawing
-//! never asks the simulation.
+//! A snapshot: a copy of the run at one instant, and the state of the laboratory around it. The screen, the server and
+//! the exports ask it on their own threads. It computes an answer when the first of them asks.
+//!
+//! The laboratory computes only event lines and verdicts ahead: they remember what the run has forgotten since. So a
+//! reader that skips snapshots misses none of them.
 
-use std::collections::BTreeMap;
-use std::{cmp::Reverse, sync::Arc};
+use std::{
+    cmp::Reverse,
+    collections::BTreeMap,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
 
 use crate::{
-    action::{Command, KeyOperation, RoutingPolicy},
-    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId, ZoneId},
+    action::{KeyOperation, RoutingPolicy},
+    base::{KeyId, LazyValue, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId, ZoneId},
     check::{
-        Anomalies, Anomaly, AnomalyKind, ForecastResult, GuaranteeTally, Loss, Meters, PropertyVerdict,
-        Staleness, StalenessExplanation, Tally, WriteOutcome,
+        AnomalyKind, ForecastResult, Loss, PropertyVerdict, Staleness, Tally, WriteOutcome,
         run_history::{RunHistory, RunOperation},
     },
     data::{KeyState, VersionVector},
     protocol::MessageKind,
-    scenario::{Scenario, StepAction, file::PhoneAccess},
+    scenario::{Scenario, file::PhoneAccess},
     sim::{ClusterView, DropReason, EventKind, Fact},
 };
 
 use super::{
-    Branch, EventLine, Explanation, GoalAttempt, LessonPrompt, Notification, ObserverKnowledge,
-    ReplicaFreshness, SharedCommandLog, Speed, StepFocus, TimePrecision, Timeline, TimelineMarkers, ToldRead,
+    CannotTravel, EventLine, Explanation, GoalAttempt, LessonPrompt, LoggedCommand, Narrator, Notification,
+    ReplicaFreshness, Speed, StepFocus, TimePrecision, Timeline, ToldRead,
     chart::SpaceTimeDiagram,
     diagnosis::{DeliveryPreviews, RepairPlan},
-    events::SnapshotCache,
     freshness::{find_conflicts, staleness, unconfirmed},
+    snapshot_cache::{AnswerCache, SnapshotCache},
+    step_focus::answering_step,
 };
 
 #[derive(Debug, Clone)]
 pub struct Snapshot {
+    pub run: Arc<Timeline>,
+    pub(super) answers: Arc<Mutex<AnswerCache>>,
     pub scenario: Arc<Scenario>,
     pub seed: Seed,
-    pub view: ClusterView,
-    /// The key that people look at.
+    pub view: LazyValue<ClusterView>,
+    /// The key that the answers are about: the one that the script named last, or that of [`Self::with_focus`].
     pub focus: KeyId,
-    pub convergence: ConvergenceStatus,
+    /// Grows whenever the script or another preset names a key. Then the screen goes to that key.
+    pub focus_changes: u64,
+    pub convergence: LazyValue<ConvergenceStatus>,
     /// For each ring, all replicas in the order of preference for the focused key, and whether each holds it. Empty if
     /// no ring places keys.
-    pub preference: Vec<Vec<(NodeId, bool)>>,
-    /// By replica: how far it is behind on the focused key.
-    pub staleness: Vec<Option<Staleness>>,
-    /// By replica: whether another replica holds a concurrent write of the focused key.
-    pub(super) conflicts: Vec<bool>,
-    /// Writes of the focused key that some replica took although their clients received an error.
-    pub unconfirmed: Vec<WriteId>,
-    /// The knowledge of one observer, if a request asked for it.
-    pub fog: Option<ObserverKnowledge>,
-    /// For the replica that a request asked about.
-    pub staleness_explanation: Option<StalenessExplanation>,
+    pub preference: LazyValue<Vec<Vec<(NodeId, bool)>>>,
+    /// The effects of the next messages if they arrived now.
+    pub delivery_previews: LazyValue<DeliveryPreviews>,
     /// Silently lost writes of all keys that are still remembered.
-    pub losses: Vec<Loss>,
-    /// The number of lost writes by key, forgotten ones included.
-    pub lost_writes: Vec<(KeyId, u64)>,
+    pub losses: LazyValue<Vec<Loss>>,
     pub tally: Tally,
     /// The newest operations and faults up to the playhead.
     pub operations: Arc<RunHistory>,
-    /// The outcomes of the newest acknowledged writes, as many as a request asked for.
-    pub write_outcomes: BTreeMap<OperationId, WriteOutcome>,
-    /// The remembered anomalies up to the playhead.
-    pub anomaly_log: Anomalies,
-    /// For the replica that a request asked about, in sentences.
+    /// The outcomes of the newest acknowledged writes.
+    pub write_outcomes: LazyValue<BTreeMap<OperationId, WriteOutcome>>,
+    /// Messages dropped in the last moments, newest first.
+    pub dropped_messages: LazyValue<Vec<DroppedMessage>>,
+    /// Newest first.
+    pub events: Arc<[EventLine]>,
+    pub verdicts: Vec<PropertyVerdict>,
+    /// The replica and the key that a request asked about, and the answer in sentences.
+    pub explained: Option<(NodeId, KeyId)>,
     pub explanation: Explanation,
     /// The read that the script just judged, or that just ended.
     pub told_read: Option<ToldRead>,
     /// The commands that make all replicas agree, as far as the diagnosis has found them.
     pub convergence_plan: Option<RepairPlan>,
-    /// The effects of messages if they arrived now. Empty unless a request asked at this moment.
-    pub delivery_previews: DeliveryPreviews,
-    /// Messages dropped in the last moments, newest first.
-    pub dropped_messages: Vec<DroppedMessage>,
-    /// Newest first.
-    pub events: Arc<[EventLine]>,
-    pub recent_times_to_consistency: Vec<SimDuration>,
-    pub meters: Meters,
-    /// The predicted staleness of reads of the focused key with the present settings, or why there is no prediction.
-    pub forecast: Arc<ForecastResult>,
     pub clock: ClockState,
     pub speed: Speed,
     /// Virtual time per wall time, if the machine is too slow for `speed`.
@@ -84,9 +78,6 @@ pub struct Snapshot {
     pub end: RunPosition,
     /// The number of commands before the playhead, and in the whole log.
     pub commands: (usize, usize),
-    pub can_redo: bool,
-    pub branches: Vec<BranchView>,
-    pub markers: Arc<TimelineMarkers>,
     pub script: ScriptView,
     /// The goal of the lesson, if the user tries to reach it.
     pub goal_attempt: Option<GoalAttempt>,
@@ -98,18 +89,7 @@ pub struct Snapshot {
     pub journal_failure: Option<Arc<str>>,
     /// The anomaly that will stop the clock; the inner `None` stands for any.
     pub breakpoint: Option<Option<AnomalyKind>>,
-    pub verdicts: Vec<PropertyVerdict>,
-    /// By client, in the order of the guarantees.
-    pub badges: Vec<[GuaranteeTally; 4]>,
-    /// The newest anomalies of this line, also after the playhead; oldest first.
-    pub anomalies: Vec<Arc<Anomaly>>,
-    /// The number of anomalies up to the playhead, and on the whole line.
-    pub anomaly_counts: (u64, u64),
     pub notification: Notification,
-    /// All commands of this line, also after the playhead.
-    pub command_log: SharedCommandLog,
-    /// The space-time diagram around the playhead, if a request asked for it.
-    pub chart: Option<Arc<SpaceTimeDiagram>>,
     /// Another run at the same instant, if a request asked for it.
     pub comparison: Option<Arc<Comparison>>,
 }
@@ -171,15 +151,12 @@ pub struct ConvergenceStatus {
     pub stalest: Option<(NodeId, Staleness)>,
     /// The number of other keys on which replicas differ.
     pub other_keys_diverged: usize,
-}
-
-#[derive(Debug, Clone)]
-pub struct BranchView {
-    pub commands: usize,
-    pub end: RunPosition,
-    pub fork_point: RunPosition,
-    /// The last command, in words.
-    pub last: String,
+    /// By replica: how far it is behind.
+    pub staleness: Vec<Option<Staleness>>,
+    /// By replica: whether another replica holds a concurrent write.
+    conflicts: Vec<bool>,
+    /// Writes that some replica took although their clients received an error.
+    pub unconfirmed: Vec<WriteId>,
 }
 
 /// The state of the preset's script.
@@ -211,12 +188,12 @@ pub struct ScriptView {
 }
 
 const DROP_VISIBLE_TIME: SimDuration = SimDuration::millis(800);
-pub const MAX_WRITE_OUTCOMES: usize = 256;
-const MAX_ANOMALIES: usize = 40;
+const MAX_WRITE_OUTCOMES: usize = 256;
 
 impl ConvergenceStatus {
-    fn of(timeline: &Timeline, focus: KeyId, staleness: &[Option<Staleness>], conflicts: &[bool]) -> Self {
-        let simulation = timeline.simulation();
+    fn of(timeline: &Timeline, focus: KeyId) -> Self {
+        let (simulation, staleness) = (timeline.simulation(), staleness(timeline, focus));
+        let conflicts: Vec<bool> = find_conflicts(timeline, focus).iter().map(Option::is_some).collect();
         let mut owners: Vec<NodeId> = simulation.owners(focus).collect();
         owners.sort();
         let mut groups: Vec<(KeyState, Vec<NodeId>)> = Vec::new();
@@ -233,7 +210,8 @@ impl ConvergenceStatus {
         let stalest = stale.min_by_key(|(node, stale)| (stale.since, *node));
         let others = simulation.key_ids().filter(|key| *key != focus);
         let other_keys_diverged = others.filter(|key| timeline.ledger().differs(*key)).count();
-        Self { copies: owners.len(), groups, stalest, other_keys_diverged }
+        let unconfirmed = unconfirmed(timeline, focus);
+        Self { copies: owners.len(), groups, stalest, other_keys_diverged, staleness, conflicts, unconfirmed }
     }
 
     pub fn converged(&self) -> bool {
@@ -248,65 +226,114 @@ impl ConvergenceStatus {
 impl Snapshot {
     /// Everything that follows from the timeline alone. The rest is as if the clock stood and no request had been made.
     pub(super) fn of(timeline: &Timeline, focus: KeyId, cache: &mut SnapshotCache) -> Self {
-        let (simulation, ledger) = (timeline.simulation(), timeline.ledger());
-        let staleness = staleness(timeline, focus);
-        let conflicts: Vec<bool> = find_conflicts(timeline, focus).iter().map(Option::is_some).collect();
-        let losses = ledger.losses(simulation);
-        let clients = (0..simulation.clients().len()).map(ClientId::at);
-        let mut anomalies: Vec<Arc<Anomaly>> =
-            timeline.known_anomalies().iter().rev().take(MAX_ANOMALIES).cloned().collect();
-        anomalies.reverse();
+        let run = cache.copy_of(timeline);
+        let focus = known_key(&run, focus);
         Self {
-            scenario: Arc::clone(simulation.scenario()),
-            seed: timeline.seed(),
-            view: simulation.view(),
+            answers: Arc::clone(&cache.answers),
+            scenario: Arc::clone(run.simulation().scenario()),
+            seed: run.seed(),
+            view: on_demand(&run, |run| run.simulation().view()),
             focus,
-            convergence: ConvergenceStatus::of(timeline, focus, &staleness, &conflicts),
-            preference: simulation.preference_list(focus),
-            staleness,
-            conflicts,
-            unconfirmed: unconfirmed(timeline, focus),
-            fog: None,
-            staleness_explanation: None,
-            lost_writes: ledger.lost_by_key(&losses),
-            losses,
-            tally: ledger.tally,
-            operations: Arc::new(timeline.history().clone()),
-            write_outcomes: BTreeMap::new(),
-            anomaly_log: ledger.anomalies().clone(),
+            focus_changes: 0,
+            convergence: on_demand(&run, move |run| ConvergenceStatus::of(run, focus)),
+            preference: on_demand(&run, move |run| run.simulation().preference_list(focus)),
+            delivery_previews: on_demand(&run, move |timeline| {
+                Narrator { timeline }.preview_deliveries(focus)
+            }),
+            losses: on_demand(&run, |run| run.ledger().losses(run.simulation())),
+            tally: run.ledger().tally,
+            operations: Arc::new(run.history().clone()),
+            write_outcomes: on_demand(&run, write_outcomes),
+            dropped_messages: on_demand(&run, recent_drops),
+            events: cache.events.of(timeline),
+            verdicts: Vec::new(),
+            explained: None,
             explanation: Explanation::default(),
             told_read: None,
             convergence_plan: None,
-            delivery_previews: DeliveryPreviews::default(),
-            dropped_messages: recent_drops(timeline),
-            events: cache.events.of(timeline),
-            recent_times_to_consistency: ledger.times_to_consistency().collect(),
-            meters: timeline.meters().clone(),
-            forecast: cache.forecasts.of(timeline, focus),
             clock: ClockState::Stopped,
             speed: Speed::NORMAL,
             actual_speed: None,
-            playhead: if timeline.is_in_past() { Playhead::InThePast } else { Playhead::AtEnd },
-            end: timeline.end(),
-            commands: (timeline.applied_commands(), timeline.log().len()),
-            can_redo: timeline.can_redo(),
-            branches: timeline.branches().iter().map(BranchView::from).collect(),
-            markers: cache.markers.of(timeline),
+            playhead: if run.is_in_past() { Playhead::InThePast } else { Playhead::AtEnd },
+            end: run.end(),
+            commands: (run.applied_commands(), run.log().len()),
             script: ScriptView::default(),
             goal_attempt: None,
             run_until: None,
             replay_status: None,
             journal_failure: None,
             breakpoint: None,
-            verdicts: Vec::new(),
-            badges: clients.map(|client| ledger.guarantee_tallies(client)).collect(),
-            anomalies,
-            anomaly_counts: (ledger.anomalies().count(), timeline.known_anomalies().count()),
             notification: Notification::default(),
-            command_log: SharedCommandLog::default(),
-            chart: cache.diagrams.of(timeline, focus),
             comparison: None,
+            run,
         }
+    }
+
+    /// The same instant, with answers about another key.
+    #[must_use]
+    pub fn with_focus(&self, key: KeyId) -> Self {
+        let (run, focus) = (&self.run, known_key(&self.run, key));
+        if focus == self.focus {
+            return self.clone();
+        }
+        let compare =
+            |it: &Comparison| Comparison { other: it.other.with_focus(focus), kind: it.kind.clone(), ..*it };
+        Self {
+            focus,
+            convergence: on_demand(run, move |run| ConvergenceStatus::of(run, focus)),
+            preference: on_demand(run, move |run| run.simulation().preference_list(focus)),
+            delivery_previews: on_demand(run, move |timeline| {
+                Narrator { timeline }.preview_deliveries(focus)
+            }),
+            comparison: self.comparison.as_deref().map(compare).map(Arc::new),
+            ..self.clone()
+        }
+    }
+
+    /// The key of this name; without one, the focused key.
+    pub fn key_or_focus(&self, name: &str) -> KeyId {
+        self.view.keys.iter().position(|known| **known == *name).map_or(self.focus, KeyId::at)
+    }
+
+    fn answers(&self) -> MutexGuard<'_, AnswerCache> {
+        self.answers.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The space-time diagram of this width around the playhead.
+    pub fn diagram(&self, width: SimDuration) -> Arc<SpaceTimeDiagram> {
+        let diagram = self.answers().diagrams.of(&self.run, self.focus, width);
+        if self.run.is_in_past() == self.is_in_past() {
+            return diagram;
+        }
+        Arc::new(SpaceTimeDiagram::clone(&diagram).until(self.view.position.at, &self.view.messages))
+    }
+
+    /// The predicted staleness of reads of the focused key with the present settings, or why there is no prediction.
+    pub fn forecast(&self) -> Arc<ForecastResult> {
+        self.answers().forecasts.of(&self.run, self.focus)
+    }
+
+    /// The number of lost writes by key, forgotten ones included.
+    pub fn lost_writes(&self) -> Vec<(KeyId, u64)> {
+        self.run.ledger().lost_by_key(&self.losses)
+    }
+
+    /// The number of anomalies up to the playhead, and on the whole line.
+    pub fn anomaly_counts(&self) -> (u64, u64) {
+        (self.run.ledger().anomalies().count(), self.run.known_anomalies().count())
+    }
+
+    /// The times at which branches leave this line, in order.
+    pub fn fork_points(&self) -> Vec<SimTime> {
+        let branches = self.run.branches().iter();
+        let mut times: Vec<_> = branches.map(|it| self.run.fork_point(&it.log, it.end).at).collect();
+        times.sort();
+        times
+    }
+
+    /// The commands before the playhead, for a replay from the beginning. Fails if the run has forgotten that.
+    pub fn commands_so_far(&self) -> Result<&[LoggedCommand], CannotTravel> {
+        self.run.pruned().map_or(Ok(&self.run.log()[..self.run.applied_commands()]), Err)
     }
 
     pub fn zone_of(&self, node: NodeId) -> Option<ZoneId> {
@@ -314,12 +341,17 @@ impl Snapshot {
     }
 
     pub fn freshness(&self, node: NodeId) -> ReplicaFreshness<'_> {
-        match &self.staleness[node.index()] {
+        match &self.convergence.staleness[node.index()] {
             _ if self.has_question() => ReplicaFreshness::Hidden,
-            _ if self.conflicts[node.index()] => ReplicaFreshness::InConflict,
+            _ if self.convergence.conflicts[node.index()] => ReplicaFreshness::InConflict,
             Some(stale) => ReplicaFreshness::Stale(stale),
             None => ReplicaFreshness::Fresh,
         }
+    }
+
+    /// True if the replica lacks an acknowledged write of the focused key, also while a question hides that.
+    pub fn is_stale(&self, node: NodeId) -> bool {
+        self.convergence.staleness.get(node.index()).is_some_and(Option::is_some)
     }
 
     /// True while the class has a question to answer.
@@ -329,18 +361,8 @@ impl Snapshot {
 
     /// The replica that holds the answer to the question: a later read asks it, or the next one asks it alone.
     pub fn hidden_replica(&self) -> Option<NodeId> {
-        let steps = self.scenario.script.get(self.script.next..).filter(|_| self.has_question())?;
-        let steps = steps.iter().take_while(|step| !matches!(step.action, StepAction::Predict { .. }));
-        let requests = steps.enumerate().filter_map(|(later, step)| match &step.action {
-            StepAction::Request { command: Command::Submit(read), returns } => {
-                Some((later, read, returns.is_some()))
-            }
-            _ => None,
-        });
-        let (later, read, _) = requests
-            .clone()
-            .find(|(.., answers)| *answers)
-            .or_else(|| requests.clone().find(|(later, ..)| *later == 0))?;
+        let next = self.has_question().then_some(self.script.next)?;
+        let (step, read, _) = answering_step(&self.scenario.script, next)?;
         let client = self.scenario.client(read.client)?;
         let settings = &self.view.settings;
         let level = read.level.or(client.read_level).unwrap_or(settings.read_level);
@@ -348,7 +370,7 @@ impl Snapshot {
         let asks_one = settings.protocol.read_targets().is_none()
             || settings.block_for(level, self.zone_of(node)).count <= 1;
         let reads_focus = read.action == KeyOperation::Read && read.key == self.focus;
-        (client.policy.route == RoutingPolicy::Fixed && (asks_one || later > 0) && reads_focus)
+        (client.policy.route == RoutingPolicy::Fixed && (asks_one || step > next) && reads_focus)
             .then_some(node)
     }
 
@@ -359,14 +381,8 @@ impl Snapshot {
 
     /// The same instant as if the run had come no further.
     #[must_use]
-    pub fn without_future(mut self) -> Self {
-        let here = self.view.position;
-        (self.end, self.playhead) = (here, Playhead::AtEnd);
-        self.anomalies.retain(|anomaly| anomaly.at <= here);
-        if let Some(chart) = &mut self.chart {
-            *chart = Arc::new(SpaceTimeDiagram::clone(chart).until(here.at, &self.view.messages));
-        }
-        self
+    pub fn without_future(self) -> Self {
+        Self { end: self.view.position, playhead: Playhead::AtEnd, ..self }
     }
 
     /// The replica's vector of the focused key: every write that its value descends from, and the value's own.
@@ -409,9 +425,22 @@ impl Snapshot {
     }
 }
 
-/// The outcomes of all writes among the `newest` newest operations.
-pub(super) fn write_outcomes(timeline: &Timeline, newest: usize) -> BTreeMap<OperationId, WriteOutcome> {
-    let recent = timeline.history().operations.iter().rev().take(newest);
+/// The preset's own key stands in for a key that the run does not have at its playhead.
+fn known_key(run: &Timeline, key: KeyId) -> KeyId {
+    if key.index() < run.simulation().keys().len() { key } else { run.simulation().scenario().focus }
+}
+
+/// An answer that the run gives when the first reader asks.
+fn on_demand<T: Send + Sync + 'static>(
+    run: &Arc<Timeline>,
+    answer: impl Fn(&Timeline) -> T + Send + Sync + 'static,
+) -> LazyValue<T> {
+    let run = Arc::clone(run);
+    LazyValue::new(move || answer(&run))
+}
+
+fn write_outcomes(timeline: &Timeline) -> BTreeMap<OperationId, WriteOutcome> {
+    let recent = timeline.history().operations.iter().rev().take(MAX_WRITE_OUTCOMES);
     let outcome = |operation: &RunOperation| {
         let write = operation.write()?;
         let outcome = timeline.ledger().write_outcome(operation.key, write, timeline.simulation())?;
@@ -433,11 +462,4 @@ fn recent_drops(timeline: &Timeline) -> Vec<DroppedMessage> {
         _ => None,
     };
     recent.filter_map(dropped).take(64).collect()
-}
-
-impl From<&Branch> for BranchView {
-    fn from(Branch { log, end, fork_point }: &Branch) -> Self {
-        let last = log.last().map_or("no command", |logged| logged.command.name()).into();
-        Self { commands: log.len(), end: *end, fork_point: *fork_point, last }
-    }
 }

@@ -3,6 +3,7 @@
 use crate::{
     action::{ClientOperation, Command, Condition},
     base::{ClientId, KeyId, NodeId},
+    data::Value,
     scenario::{PresetChange, Scenario, ScriptStep, StepAction},
 };
 
@@ -100,7 +101,23 @@ fn key_of(condition: &Condition) -> Option<KeyId> {
 
 /// True if the step says a sentence or asks a question.
 pub(super) fn is_prompt(step: &ScriptStep) -> bool {
-    matches!(step.action, StepAction::Say(_) | StepAction::Predict { .. })
+    step.prompt().is_some()
+}
+
+/// The step that answers the question before the step `after`: its index, its operation and the values that it expects.
+/// It is the first operation with an expected answer, else one that follows the question at once.
+pub(super) fn answering_step(
+    script: &[ScriptStep],
+    after: usize,
+) -> Option<(usize, &ClientOperation, Option<&[Value]>)> {
+    let steps = script.iter().enumerate().skip(after);
+    let steps = steps.take_while(|(_, step)| !matches!(step.action, StepAction::Predict { .. }));
+    let mut requests = steps.filter_map(|(index, step)| match &step.action {
+        StepAction::Request { returns, .. } => Some((index, submitted(step)?, returns.as_deref())),
+        _ => None,
+    });
+    let expecting = requests.clone().find(|(.., returns)| returns.is_some());
+    expecting.or_else(|| requests.find(|(index, ..)| *index == after))
 }
 
 /// The read or write of a step.

@@ -180,6 +180,14 @@ impl PredictionChoice {
 impl ScriptStep {
     /// The limit of a `when` or `until` where the preset states none.
     pub const DEFAULT_TIMEOUT: SimDuration = SimDuration::secs(60);
+
+    /// The sentence that the step says, or the question that it asks.
+    pub fn prompt(&self) -> Option<&str> {
+        match &self.action {
+            StepAction::Say(text) | StepAction::Predict { question: text, .. } => Some(text),
+            _ => None,
+        }
+    }
 }
 
 /// What must hold at the end of a run.

@@ -23,7 +23,7 @@ pub(super) async fn events(State(service): State<Arc<ClusterService>>, headers: 
     let batches = service.events.subscribe();
     let last = headers.get("last-event-id").and_then(|id| id.to_str().ok()?.parse().ok());
     let last = last.unwrap_or(snapshot.view.position.step);
-    let (missed, cursor) = events_since(&snapshot, (last, snapshot.markers.generation));
+    let (missed, cursor) = events_since(&snapshot, (last, snapshot.run.generation()));
     let later = stream::unfold((batches, cursor), |(mut batches, mut cursor)| async move {
         loop {
             match timeout(KEEP_ALIVE_INTERVAL, batches.changed()).await {

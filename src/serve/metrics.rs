@@ -14,7 +14,8 @@ use crate::{base::SimDuration, lab::Snapshot, sim::NodeStatus};
 pub(super) async fn metrics(State(service): State<Arc<ClusterService>>) -> Response {
     let content_type = [(header::CONTENT_TYPE, "text/plain; version=0.0.4")];
     let snapshot = service.fresh_snapshot().await;
-    (content_type, metrics_text(&snapshot)).into_response()
+    let shown = snapshot.key_or_focus(&service.class.state().screen.key);
+    (content_type, metrics_text(&snapshot.with_focus(shown))).into_response()
 }
 
 fn metrics_text(snapshot: &Snapshot) -> String {
@@ -30,7 +31,7 @@ fn metrics_text(snapshot: &Snapshot) -> String {
         replicas.collect()
     };
     let is_up = |index: usize| view.replicas[index].status == NodeStatus::Up;
-    let is_stale = |index: usize| snapshot.staleness[index].is_some();
+    let is_stale = |index: usize| snapshot.convergence.staleness[index].is_some();
     let metrics = [
         ("reads_total", "Reads that were answered.", total(tally.reads)),
         ("stale_reads_total", "Reads that missed an acknowledged write.", total(tally.stale_reads)),

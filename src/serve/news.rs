@@ -46,7 +46,7 @@ pub(super) async fn publish_events(
 pub(super) fn events_since(snapshot: &Snapshot, (step, generation): EventCursor) -> (Bytes, EventCursor) {
     let now = snapshot.view.position;
     let (mut text, mut since) = (String::new(), step);
-    if now.step < step || snapshot.markers.generation != generation {
+    if now.step < step || snapshot.run.generation() != generation {
         let sentence = "the run went to another moment, or its past has changed: ask how things stand";
         text += &format_event("rewind", now, sentence);
         since = step.min(now.step);
@@ -58,7 +58,7 @@ pub(super) fn events_since(snapshot: &Snapshot, (step, generation): EventCursor)
     for line in new.iter().rev() {
         text += &format_event(json!(line.category).as_str().unwrap_or_default(), line.at, &line.text);
     }
-    (text.into(), (now.step, snapshot.markers.generation))
+    (text.into(), (now.step, snapshot.run.generation()))
 }
 
 fn format_event(name: &str, at: RunPosition, text: &str) -> String {

@@ -174,8 +174,8 @@ impl Keyframes {
 
 #[derive(Debug, Clone, Default)]
 pub struct FactJournal {
-    /// The full pages, oldest first; each has whole steps.
-    pages: VecDeque<Vec<Fact>>,
+    /// The full pages, oldest first; each has whole steps. Clones share them.
+    pages: VecDeque<Arc<Vec<Fact>>>,
     newest: Vec<Fact>,
     /// Every fact from there on is here.
     complete_since: RunPosition,
@@ -197,9 +197,9 @@ impl FactJournal {
 
     #[inline(never)]
     fn start_page(&mut self) {
-        self.pages.push_back(std::mem::take(&mut self.newest));
+        self.pages.push_back(Arc::new(std::mem::take(&mut self.newest)));
         if self.pages.len() == MAX_PAGES {
-            self.newest = self.pages.pop_front().unwrap_or_default();
+            self.newest = self.pages.pop_front().and_then(Arc::into_inner).unwrap_or_default();
             self.newest.clear();
             self.complete_since = self.pages[0][0].at;
         }
@@ -214,7 +214,7 @@ impl FactJournal {
     }
 
     pub fn len(&self) -> usize {
-        self.pages.iter().map(Vec::len).sum::<usize>() + self.newest.len()
+        self.pages.iter().map(|page| page.len()).sum::<usize>() + self.newest.len()
     }
 
     pub fn is_empty(&self) -> bool {
@@ -223,7 +223,7 @@ impl FactJournal {
 
     /// The window's facts, oldest first.
     pub fn facts(&self) -> impl DoubleEndedIterator<Item = &Fact> {
-        self.pages.iter().flatten().chain(&self.newest)
+        self.pages.iter().flat_map(|page| page.iter()).chain(&self.newest)
     }
 
     /// The position from which on no fact is missing.
@@ -240,10 +240,9 @@ impl FactJournal {
 
     /// Forgets everything after `step`.
     pub(super) fn truncate_after(&mut self, step: u64) {
-        while self.newest.first().is_none_or(|first| first.at.step > step)
-            && let Some(page) = self.pages.pop_back()
-        {
-            self.newest = page;
+        if self.newest.first().is_none_or(|first| first.at.step > step) {
+            self.pages.retain(|page| page[0].at.step <= step);
+            self.newest = self.pages.pop_back().map(Arc::unwrap_or_clone).unwrap_or_default();
         }
         self.newest.truncate(self.newest.partition_point(|fact| fact.at.step <= step));
     }

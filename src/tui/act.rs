@@ -45,8 +45,8 @@ impl Ui {
             return self.refuse_action(why);
         }
         let view = self.view;
-        let mut effects = self.close_finished_explanation(action, snapshot);
-        effects.extend(self.dispatch(action, snapshot).unwrap_or_else(|why| self.refuse_action(why)));
+        self.close_finished_explanation(action, snapshot);
+        let mut effects = self.dispatch(action, snapshot).unwrap_or_else(|why| self.refuse_action(why));
         // The fog hides every other view, and an explanation knows everything.
         let explains = matches!(action, Action::Explain | Action::Inspect);
         if explains || (self.view != view && action != Action::Fog) {
@@ -59,14 +59,14 @@ impl Ui {
     }
 
     /// Once the explained replica is fresh again, the next command closes the explanation: the events get its room.
-    fn close_finished_explanation(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
-        let is_over = snapshot.staleness_explanation.as_ref().is_some_and(|story| story.staleness.is_none());
+    fn close_finished_explanation(&mut self, action: Action, snapshot: &Snapshot) {
         let group = registry::entry(action).map(|entry| entry.group);
         let is_command = matches!(group, Some(ActionGroup::Data | ActionGroup::Faults));
-        if self.side_panel == SidePanel::Explanation && is_over && is_command {
-            self.close_side_panel()
-        } else {
-            Vec::new()
+        if self.side_panel == SidePanel::Explanation
+            && is_command
+            && !snapshot.is_stale(self.selection.replica)
+        {
+            self.side_panel = SidePanel::Closed;
         }
     }
 

@@ -83,7 +83,7 @@ impl App {
     ) -> io::Result<Option<TerminationSignal>> {
         let mut class = self.ui.class.follow();
         loop {
-            let mut snapshot = self.take_snapshot();
+            let mut snapshot = self.take_snapshot().await;
             if let Err(why) = self.bookmark.save_if_changed(&self.ui, &snapshot) {
                 self.ui.status.warn(why);
             }
@@ -94,7 +94,7 @@ impl App {
             let Some(event) = self.next_event(input, &mut class).await? else { continue };
             // A key acts on the present state, which may be newer than the last picture.
             if self.ui.options.motion == Motion::Reduced {
-                snapshot = self.take_snapshot();
+                snapshot = self.take_snapshot().await;
             }
             self.ui.theme = backdrop.theme_after(&event, self.ui.theme);
             let effects = match self.on_input(event, &snapshot) {
@@ -115,20 +115,26 @@ impl App {
         }
     }
 
-    fn take_snapshot(&mut self) -> Arc<Snapshot> {
-        let snapshot = Arc::clone(&self.actor.snapshots.borrow_and_update());
+    /// The newest snapshot, with the explanation that the side panel is open on.
+    async fn take_snapshot(&mut self) -> Snapshot {
+        let snapshot = self.follow_actor();
+        let Some(request) = self.ui.explanation_request(&snapshot) else { return snapshot };
+        send(&self.actor, request);
+        self.actor.fresh_snapshot().await;
+        self.follow_actor()
+    }
+
+    fn follow_actor(&mut self) -> Snapshot {
+        let snapshot = self.ui.shown(&self.actor.snapshots.borrow_and_update());
         self.resumer.on_snapshot(&mut self.ui, &snapshot, &self.actor);
         snapshot
     }
 
-    /// Draws and records a picture, and requests what it lacks.
+    /// Draws and records a picture.
     fn draw(&mut self, snapshot: &Snapshot) -> Result<(), TerminalGone> {
         let Self { ui, screen, recording, .. } = self;
         if screen.draw(|buffer| draw(ui, snapshot, buffer))? > 0 {
             record(recording, ui, |recording| recording.write_frame(screen.bytes(), snapshot, now()));
-        }
-        for effect in self.ui.take_pending_requests() {
-            self.run_effect(effect, snapshot);
         }
         let judges = self.ui.history().is_some_and(|history| history.history_verdict().is_none());
         let moves = judges || is_animated(snapshot);

@@ -115,7 +115,8 @@ fn fit_layout(paint: &Painter<'_>, area: Rect, snapshot: &Snapshot) -> Option<Bi
         }
         for headline in sizes[index..].iter().copied().map(Some).chain([None]) {
             let fits = |size: PixelSize| {
-                size.width(agreement_word(snapshot)).is_some_and(|width| width + SUMMARY_WIDTH <= area.width)
+                size.width(snapshot.convergence.word())
+                    .is_some_and(|width| width + SUMMARY_WIDTH <= area.width)
             };
             if !headline.is_none_or(fits) {
                 continue;
@@ -142,10 +143,6 @@ fn fits_width(paint: &Painter<'_>, size: PixelSize, width: u16, snapshot: &Snaps
         // A value that has no large letters is drawn in small ones.
         size.width(&value_text(snapshot, index)).unwrap_or(0).saturating_add(state) <= room
     })
-}
-
-fn agreement_word(snapshot: &Snapshot) -> &'static str {
-    if snapshot.convergence.converged() { "CONVERGED" } else { "DIVERGED" }
 }
 
 /// The values of the focused key at a replica; empty if it holds nothing.
@@ -235,7 +232,7 @@ fn draw_some(paint: &mut Painter<'_>, mut rows: RemainingArea, (ui, snapshot): (
 
 /// Draws whether the replicas agree, with a summary beside it.
 fn draw_headline(paint: &mut Painter<'_>, area: Rect, size: Option<PixelSize>, snapshot: &Snapshot) {
-    let word = agreement_word(snapshot);
+    let word = snapshot.convergence.word();
     let size = size.filter(|_| snapshot.hidden_replica().is_none());
     let Some((size, width)) = size.and_then(|size| Some((size, size.width(word)?))) else {
         return panels::draw_headline(paint, area, snapshot);

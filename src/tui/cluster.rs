@@ -22,7 +22,7 @@ use crate::{
 };
 
 use super::ui::{ClusterLayout, Ui};
-pub(super) use card::{answer_text, summary_line, summary_lines, value_spans};
+pub(super) use card::{answer_text, draw_outline, summary_line, summary_lines, value_spans};
 pub(super) use card_layout::{CardLayout, CardSize};
 use card_layout::{LayoutGeometry, ZoneBox};
 pub(super) use motion::{index_on_path, label as message_label, priority as message_priority};

@@ -78,7 +78,7 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
 /// Only while the stale read is the newest event.
 fn about_stale_read(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let is_newest = snapshot.events.first().is_some_and(|event| event.category == EventCategory::StaleRead);
-    let is_stale = snapshot.staleness[ui.selection.replica.index()].is_some();
+    let is_stale = snapshot.is_stale(ui.selection.replica);
     let is_open = ui.side_panel == SidePanel::Explanation;
     (!snapshot.is_running() && is_newest && is_stale && !is_open)
         .then(|| advise(ExplainStaleRead { script: script_progress(snapshot) }))
@@ -123,7 +123,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if let Some(RepairPlan::Commands(commands, _)) = &snapshot.convergence_plan {
         return commands.first().map(|command| about_repair(command, ui, snapshot));
     }
-    let is_stale = |node: &NodeId| snapshot.staleness[node.index()].is_some();
+    let is_stale = |node: &NodeId| snapshot.is_stale(*node);
     let is_moving = snapshot.view.messages.iter().any(|message| message.held_since().is_none());
     let stale = std::iter::once(ui.selection.replica).chain(nodes(snapshot)).find(is_stale);
     if let Some(node) = stale.filter(|_| is_moving && snapshot.tally.reads == 0) {
@@ -136,7 +136,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 /// All replicas hold the same and there is no partition.
 fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Tip {
     let (selected, tally) = (name(snapshot, ui.selection.replica), &snapshot.tally);
-    if !snapshot.branches.is_empty() {
+    if !snapshot.run.branches().is_empty() {
         SwitchBranch
     } else if let Some(loss) = snapshot.losses.last() {
         FindLoss(lost_value(snapshot, loss, 9))

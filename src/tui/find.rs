@@ -72,16 +72,11 @@ impl SearchablePreset {
         if let Ok(scenario) = Scenario::find(name) {
             sentences.push(scenario.about);
             for step in scenario.script {
-                match &step.action {
-                    StepAction::Say(text) | StepAction::Predict { question: text, .. } => {
-                        sentences.push(text.to_string());
-                    }
-                    StepAction::Do(command) => {
-                        let entry = action_for(command).and_then(registry::entry);
-                        let names = entry.into_iter().flat_map(|it| it.also.split(' ').chain([it.name]));
-                        words.extend(names.map(str::to_owned));
-                    }
-                    _ => {}
+                sentences.extend(step.prompt().map(str::to_owned));
+                if let StepAction::Do(command) = &step.action {
+                    let entry = action_for(command).and_then(registry::entry);
+                    let names = entry.into_iter().flat_map(|it| it.also.split(' ').chain([it.name]));
+                    words.extend(names.map(str::to_owned));
                 }
             }
         }

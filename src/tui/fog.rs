@@ -47,19 +47,17 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &
     if let Some(line) = &ui.status.line {
         paint.line(status, 0, &panels::status_text(paint, line));
     }
-    let known = match snapshot.fog.as_ref().filter(|fog| fog.by == observer).map(|fog| &fog.known) {
-        Some(Ok(known)) => known,
-        Some(Err(why)) => {
+    let known = match observer.knowledge(&snapshot.run, snapshot.focus) {
+        Ok(known) => known,
+        Err(why) => {
             let text = format!("there is no fog here: {why}");
             for (row, line) in (1..).zip(wrap(&text, rest.0.width.saturating_sub(2))) {
                 paint.text(rest.0, row, format!(" {line}"), ColourRole::Text);
             }
             return;
         }
-        // The next snapshot has it.
-        None => return,
     };
-    let fog = Fog { known, ui, snapshot };
+    let fog = Fog { known: &known, ui, snapshot };
     let line = match observer {
         Observer::Client(client) => fog.client_headline(paint, client),
         Observer::Replica(node) if snapshot.view.replicas[node.index()].status == NodeStatus::Up => {
@@ -220,12 +218,7 @@ impl Fog<'_> {
             spans.extend(lines.into_iter().next().into_iter().flatten());
             return paint.line(area, 0, &Line::from(spans));
         }
-        let (frame, role) = if is_selected {
-            (paint.glyphs.selected_frame, ColourRole::Title)
-        } else {
-            (paint.glyphs.frame, ColourRole::Border)
-        };
-        paint.outline(area, &frame, paint.style(role));
+        cluster::draw_outline(paint, area, self.ui, node);
         let number = if index < 9 { format!("{} ", index + 1) } else { String::new() };
         let name = format!("{number}{}", self.snapshot.replica_name(node));
         let name = format!(" {} ", paint.clip(&name, usize::from(area.width).saturating_sub(4)));

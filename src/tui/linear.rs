@@ -23,7 +23,7 @@ use crate::{
 
 use super::{
     registry::{self, Action},
-    ui::Overlay,
+    ui::{Overlay, SidePanel},
 };
 pub use state::Repl;
 pub(super) use state::print_status;
@@ -72,7 +72,7 @@ impl Repl {
             say("that line is too long: help tells what can be said");
             return ReplControl::Continue;
         }
-        let mut snapshot = self.snapshot();
+        let snapshot = self.snapshot();
         match ReplCommand::parse(line, self.ui.layer(), &snapshot) {
             ReplCommand::Quit | ReplCommand::Act(Action::Quit, _) => return ReplControl::Quit,
             ReplCommand::Status => print_status(&snapshot, &self.ui, say),
@@ -91,14 +91,7 @@ impl Repl {
                 }
                 self.run_action(Action::Explain, "", &snapshot, say);
             }
-            ReplCommand::Act(action, arguments) => {
-                if action == Action::Messages {
-                    // The list says what each message would do.
-                    drop(self.laboratory.handle(LaboratoryRequest::PreviewDeliveries));
-                    snapshot = self.snapshot();
-                }
-                self.run_action(action, arguments, &snapshot, say);
-            }
+            ReplCommand::Act(action, arguments) => self.run_action(action, arguments, &snapshot, say),
             ReplCommand::Unknown(help) => say(&help),
         }
         ReplControl::Continue
@@ -107,7 +100,7 @@ impl Repl {
     /// The choice comes after everything that the script has selected so far.
     fn pick(&mut self, node: NodeId, snapshot: &Snapshot) {
         self.ui.on_snapshot(snapshot);
-        drop(self.ui.select_replica(node.index()));
+        self.ui.select_replica(node.index());
     }
 
     fn run_action(&mut self, action: Action, arguments: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
@@ -120,7 +113,7 @@ impl Repl {
             action => action,
         };
         let name = registry::entry(action).map_or("that", |entry| entry.name);
-        let before = self.ui.selection.replica;
+        let (before, key_before) = (self.ui.selection.replica, self.ui.selection.key(snapshot));
         self.ui.on_snapshot(snapshot);
         let mut effects = self.ui.on_action(action, snapshot);
         match &self.ui.overlay {
@@ -143,7 +136,14 @@ impl Repl {
         if !matches!(self.ui.overlay, Overlay::Question) {
             self.ui.overlay = Overlay::None;
         }
+        let key = self.ui.selection.key(snapshot);
+        if key != key_before && key != snapshot.focus {
+            say(&format!("the key is {}", snapshot.key_name(key)));
+        }
         self.run_effects(effects, say);
+        if self.ui.side_panel == SidePanel::Explanation {
+            self.explain(say);
+        }
         if let (Action::Answer(_) | Action::MoreHands | Action::FewerHands, Some(marked)) =
             (action, self.ui.question.marked)
         {

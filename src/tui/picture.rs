@@ -47,12 +47,7 @@ pub fn render_picture(
     let mut ui = Ui::new(options.theme, options.glyphs)
         .with_options(UiOptions { big: options.big, ..UiOptions::default() });
     (ui.view, ui.options.layout) = (options.view, options.layout);
-    let snapshot = |chart| paused_snapshot(timeline, focus, chart, said.cloned());
-    let buffer = render_for_export(&mut ui, &snapshot(None), options.size, rows);
-    match ui.frame.needs.chart {
-        Some(width) => render_for_export(&mut ui, &snapshot(Some(width)), options.size, rows),
-        None => buffer,
-    }
+    render_for_export(&mut ui, &paused_snapshot(timeline, focus, said.cloned()), options.size, rows)
 }
 
 /// Draws the screen without keys and advice.
@@ -215,10 +210,8 @@ mod tests {
                 // As the key `S` takes it, in the past of a run that has gone on.
                 let mut ui = Ui::new(look.theme, look.glyphs);
                 ui.view = view;
-                let known = |chart| paused_snapshot(&finished, scenario.focus, chart, None).without_future();
-                render_for_export(&mut ui, &known(None), look.size, 0);
-                let width = ui.frame.needs.chart;
-                let late = render_for_export(&mut ui, &known(width), look.size, 0);
+                let known = paused_snapshot(&finished, scenario.focus, None).without_future();
+                let late = render_for_export(&mut ui, &known, look.size, 0);
                 assert_eq!(buffer_text(&late), text, "{name}, {}", view.name());
             }
         }

@@ -35,12 +35,11 @@ pub(super) fn screenshot(size: Size, ui: &mut Ui, snapshot: &Snapshot) -> Result
 
 /// Saves the session up to the playhead as a preset, or as a journal if no preset can hold it. Gives the confirmation.
 pub(super) fn session(snapshot: &Snapshot) -> Result<String, String> {
-    let (given, _) = snapshot.commands;
-    let log = snapshot.command_log.first(given).map_err(|why| format!("nothing is saved: {why}"))?;
+    let log = snapshot.commands_so_far().map_err(|why| format!("nothing is saved: {why}"))?;
     let (scenario, end) = (&snapshot.scenario, snapshot.view.position);
-    let (ending, text) = match encode_session(scenario, snapshot.seed, &log, end) {
+    let (ending, text) = match encode_session(scenario, snapshot.seed, log, end) {
         Ok(preset) => ("yaml", preset),
-        Err(_) => (JOURNAL_ENDING, encode_journal(scenario, snapshot.seed, &log, end)),
+        Err(_) => (JOURNAL_ENDING, encode_journal(scenario, snapshot.seed, log, end)),
     };
     let (name, _) = write_new(&format!("laggard-{}", file_stem(&scenario.title)), ending, text.as_bytes())?;
     Ok(format!("saved {name}; `laggard {name}` does it all again"))

@@ -19,7 +19,7 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::{
     base::{SimDuration, SimTime},
-    lab::Snapshot,
+    lab::{CommandSource, LoggedCommand, Snapshot},
     terminal::{
         paint::{Painter, bold},
         theme::ColourRole,
@@ -61,10 +61,13 @@ pub(super) fn time_at(scale: TimeScale, at: Position, ui: &Ui, snapshot: &Snapsh
 }
 
 fn symbols<'a>(ui: &'a Ui, snapshot: &'a Snapshot) -> impl Iterator<Item = (SimTime, TimelineSymbol<'a>)> {
-    let markers = &snapshot.markers;
-    let branches = markers.fork_points.iter().map(|at| (*at, TimelineSymbol::Branch));
-    let commands = markers.commands.iter().map(|(at, key)| (*at, TimelineSymbol::Command(key.as_deref())));
-    let anomalies = markers.anomalies.iter().map(|at| (*at, TimelineSymbol::Anomaly));
+    let command = |logged: &'a LoggedCommand| match &logged.cause {
+        CommandSource::Key(key) => (logged.at.at, TimelineSymbol::Command(Some(key))),
+        CommandSource::Script(_) | CommandSource::Program => (logged.at.at, TimelineSymbol::Command(None)),
+    };
+    let branches = snapshot.fork_points().into_iter().map(|at| (at, TimelineSymbol::Branch));
+    let commands = snapshot.run.log().iter().map(command);
+    let anomalies = snapshot.run.known_anomalies().iter().map(|it| (it.at.at, TimelineSymbol::Anomaly));
     let marks = ui.marks.iter().map(|mark| (mark.at.at, TimelineSymbol::Mark(mark.number)));
     let end = snapshot.end.at;
     branches.chain(commands).chain(anomalies).chain(marks).filter(move |(at, _)| *at <= end)

@@ -4,7 +4,7 @@
 //! does with them.
 //!
 //! ```text
-//! selection        replica and client that keys act on
+//! selection        replica, client and key that keys act on
 //! status_area      answer to the last key, warnings
 //! last_frame       positions in the last picture, for the mouse and the arrow keys
 //! value_shapes     values that need shapes of their own
@@ -59,7 +59,7 @@ pub(super) use effect::{ActionResult, request_from_key};
 use explanation_panel::ExplanationPanel;
 pub(super) use filter_list::FilterList;
 pub(super) use fog_mode::{FogMode, observer_name};
-pub(super) use last_frame::{LastFrame, SnapshotNeeds};
+pub(super) use last_frame::LastFrame;
 pub(super) use list_contents::{
     action_entries, branch_entries, glossary_entries, palette_entries, preset_entries, replica_entries,
     with_heading,
@@ -87,10 +87,6 @@ pub struct Ui {
     pub(crate) selection: Selection,
     pub(crate) status: StatusArea,
     pub(crate) frame: LastFrame,
-    /// What the actor adds to its snapshots now.
-    requested: SnapshotNeeds,
-    /// Requests that wait until the next picture is drawn.
-    pub(crate) pending_effects: Vec<Effect>,
     pub(crate) view: View,
     pub(crate) views: ViewStates,
     pub(crate) overlay: Overlay,
@@ -186,7 +182,6 @@ impl Ui {
         let old = mem::replace(self, new);
         (self.status, self.class, self.options) = (old.status, old.class, old.options);
         self.status.clear();
-        self.requested = SnapshotNeeds { fog: None, ..old.requested };
     }
 
     /// Gives the values of the next picture their shapes.
@@ -227,23 +222,23 @@ impl Ui {
         }
     }
 
-    /// What the last picture needs of the actor. Call it after drawing.
-    pub fn take_pending_requests(&mut self) -> Vec<Effect> {
-        let needs = SnapshotNeeds { fog: self.fog.observer(&self.selection), ..self.frame.needs };
-        let before = mem::replace(&mut self.requested, needs);
-        let mut effects = mem::take(&mut self.pending_effects);
-        effects.extend(needs.requests_since(before).map(Effect::Request));
-        effects
+    /// A published snapshot, with answers about the key that the screen shows. Pictures and keys need this one.
+    pub fn shown(&self, published: &Snapshot) -> Snapshot {
+        published.with_focus(self.selection.key(published))
+    }
+
+    /// The request that makes the laboratory explain what the side panel is open on, unless it does already.
+    pub(crate) fn explanation_request(&self, snapshot: &Snapshot) -> Option<LaboratoryRequest> {
+        let wanted =
+            (self.side_panel == SidePanel::Explanation).then_some((self.selection.replica, snapshot.focus));
+        (wanted != snapshot.explained).then_some(LaboratoryRequest::Explain(wanted))
     }
 
     /// An open explanation goes on with the new replica.
     pub(crate) fn select_replica(&mut self, index: usize) -> Vec<Effect> {
         self.explanation.restart();
-        let node = NodeId::at(index);
-        let has_changed = mem::replace(&mut self.selection.replica, node) != node;
-        let explains = has_changed && self.side_panel == SidePanel::Explanation;
-        let request = explains.then_some(LaboratoryRequest::Explain(Some(node)));
-        request.into_iter().map(Effect::Request).collect()
+        self.selection.replica = NodeId::at(index);
+        Vec::new()
     }
 
     /// Returns false if the last picture showed no explanation, or all of it.

@@ -70,8 +70,8 @@ async fn a_call_is_a_command_of_the_log() {
         .expect("no panic")
         .expect("written");
     let after = stage.handle.fresh_snapshot().await;
-    assert_eq!((after.command_log.len(), held(&after, 0)), (1, "jam".into()));
-    let first = after.command_log.iter().next().expect("a command");
+    assert_eq!((after.run.log().len(), held(&after, 0)), (1, "jam".into()));
+    let first = after.run.log().iter().next().expect("a command");
     assert_eq!(first.cause, CommandSource::Key("GET".into()));
     let undone = stage.ask(LaboratoryRequest::Undo).await;
     assert_eq!(held(&undone, 0), "tea");
@@ -84,7 +84,7 @@ async fn while_the_clock_stands_nothing_is_asked() {
     let answer = calls(&stage, call(0, "x", writing("jam"), ConsistencyLevel::One)).await.expect("no panic");
     assert_eq!(answer, Err(CallError::ClockPaused));
     let after = stage.latest();
-    assert_eq!((after.command_log.len(), held(&after, 0)), (0, "tea".into()));
+    assert_eq!((after.run.log().len(), held(&after, 0)), (0, "tea".into()));
 }
 
 #[tokio::test(start_paused = true)]
@@ -134,7 +134,7 @@ async fn who_asks_while_people_look_at_the_past_leaves_no_future_behind() {
         assert_eq!(calls(&stage, read).await.expect("no panic"), Err(CallError::InPast));
     }
     let after = stage.ask(LaboratoryRequest::ToEnd).await;
-    assert_eq!((after.branches.len(), held(&after, 0)), (0, "jam".into()));
+    assert_eq!((after.run.branches().len(), held(&after, 0)), (0, "jam".into()));
 }
 
 #[tokio::test(start_paused = true)]

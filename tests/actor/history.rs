@@ -119,7 +119,7 @@ async fn undo_is_as_if_it_had_never_been_asked_and_redo_puts_it_back() {
     assert_eq!(place(&undone), (ClockState::Running, Playhead::AtEnd, ms(1_000)));
     assert_eq!((all_held(&undone), lines(&undone)), ("tea tea tea".into(), vec![]));
     assert_says!(undone, StatusMessage::Undone(_));
-    assert!(undone.can_redo);
+    assert!(undone.run.can_redo());
     let redone = stage.ask(LaboratoryRequest::Redo).await;
     assert_eq!((all_held(&redone), redone.view.position.at), ("jam jam jam".into(), ms(1_000)));
     assert_says!(redone, StatusMessage::DoneAgain(_));
@@ -152,9 +152,9 @@ async fn a_command_in_the_past_starts_a_branch_and_says_so() {
     stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
     let branched = stage.give(write(2, "fig")).await;
     assert_says!(branched, StatusMessage::NewBranch);
-    assert_eq!((branched.branches.len(), branched.commands), (1, (2, 2)));
+    assert_eq!((branched.run.branches().len(), branched.commands), (1, (2, 2)));
     assert_eq!(branched.playhead, Playhead::AtEnd);
-    assert_eq!(branched.branches[0].end.at, ms(1_000));
+    assert_eq!(branched.run.branches()[0].end.at, ms(1_000));
     let more = stage.give(write(1, "egg")).await;
     assert_eq!(more.notification.number, branched.notification.number, "a branch is announced once");
 }
@@ -177,7 +177,7 @@ async fn an_undo_in_the_past_says_that_the_future_is_kept() {
     stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
     let undone = stage.ask(LaboratoryRequest::Undo).await;
     assert_says!(undone, StatusMessage::UndoneInThePast(_));
-    assert_eq!((all_held(&undone), undone.branches.len()), ("tea tea tea".into(), 1));
+    assert_eq!((all_held(&undone), undone.run.branches().len()), ("tea tea tea".into(), 1));
 }
 
 #[tokio::test(start_paused = true)]
@@ -228,38 +228,41 @@ async fn a_refused_command_changes_nothing_and_says_why() {
     }
     stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
     let refused = stage.give(Command::Heal(HealTarget::All)).await;
-    assert_eq!((refused.branches.len(), refused.playhead), (0, Playhead::InThePast));
+    assert_eq!((refused.run.branches().len(), refused.playhead), (0, Playhead::InThePast));
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_key_in_focus_may_be_undone() {
     let mut stage = jammed().await;
     stage.send(LaboratoryRequest::Execute(vec![Command::AddKey("y".into())], CommandSource::Program));
-    let focused = stage.ask(LaboratoryRequest::Focus(KeyId(1))).await;
+    let focused =
+        stage.ask(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(1))))).await.with_focus(KeyId(1));
     assert_eq!((focused.focus, focused.convergence.copies), (KeyId(1), 3));
-    stage.ask(LaboratoryRequest::Explain(Some(NodeId(2)))).await;
-    assert_eq!(stage.ask(LaboratoryRequest::Undo).await.focus, KeyId(0), "the preset's key in its place");
-    assert_eq!(stage.ask(LaboratoryRequest::Redo).await.focus, KeyId(1));
-    assert_eq!(stage.ask(LaboratoryRequest::SeekTime(ms(50))).await.focus, KeyId(0));
-    assert_eq!(
-        stage.ask(LaboratoryRequest::Focus(KeyId(77))).await.focus,
-        KeyId(0),
-        "what is not there is not shown"
-    );
+    assert!(!focused.explanation.lines.is_empty());
+    let undone = stage.ask(LaboratoryRequest::Undo).await.with_focus(KeyId(1));
+    assert_eq!(undone.focus, KeyId(0), "the preset's key in its place");
+    assert!(undone.explanation.lines.is_empty());
+    assert_eq!(stage.ask(LaboratoryRequest::Redo).await.with_focus(KeyId(1)).focus, KeyId(1));
+    assert_eq!(stage.ask(LaboratoryRequest::SeekTime(ms(50))).await.with_focus(KeyId(1)).focus, KeyId(0));
+    assert_eq!(focused.with_focus(KeyId(77)).focus, KeyId(0), "what is not there is not shown");
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_story_is_told_of_whoever_was_asked_about() {
     let mut stage = Stage::new(three());
     stage.give(write(0, "jam")).await;
-    let behind = stage.ask(LaboratoryRequest::Explain(Some(NodeId(2)))).await;
-    let story = behind.staleness_explanation.as_ref().expect("a story");
+    let behind = stage.ask(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(0))))).await;
+    assert!(behind.is_stale(NodeId(2)) && !behind.explanation.lines.is_empty());
+    let story =
+        laggard::check::explain(NodeId(2), behind.focus, behind.run.simulation(), behind.run.ledger());
     assert_eq!((story.node, story.traces.len()), (NodeId(2), 1));
     assert_eq!(story.traces[0].in_flight[0].1, ms(80));
     let fresh = stage.until(|snapshot| held(snapshot, 2) == "jam").await;
-    assert!(fresh.staleness_explanation.as_ref().expect("it is told on").staleness.is_none());
-    assert!(stage.ask(LaboratoryRequest::Explain(Some(NodeId(3)))).await.staleness_explanation.is_none());
-    assert!(stage.ask(LaboratoryRequest::Explain(None)).await.staleness_explanation.is_none());
+    assert!(!fresh.is_stale(NodeId(2)) && !fresh.explanation.lines.is_empty(), "it is told on");
+    assert!(
+        stage.ask(LaboratoryRequest::Explain(Some((NodeId(3), KeyId(0))))).await.explanation.lines.is_empty()
+    );
+    assert!(stage.ask(LaboratoryRequest::Explain(None)).await.explanation.lines.is_empty());
 }
 
 #[tokio::test(start_paused = true)]

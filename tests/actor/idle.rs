@@ -4,7 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use laggard::{
     action::{Command, HealTarget, NodeFault},
-    base::{NodeId, Probability, Seed, SimDuration},
+    base::{KeyId, NodeId, Probability, Seed, SimDuration},
     lab::{ClockState, CommandSource, LaboratoryRequest, Speed, Timeline},
     net::PartitionShape,
     scenario::{Scenario, WorkloadSpec},
@@ -163,7 +163,7 @@ async fn a_session() -> Vec<String> {
             ),
         ),
         (3_000, LaboratoryRequest::StepBack),
-        (10, LaboratoryRequest::Explain(Some(NodeId(2)))),
+        (10, LaboratoryRequest::Explain(Some((NodeId(2), KeyId(0))))),
         (10, LaboratoryRequest::Execute(vec![write(1, "egg")], CommandSource::Program)),
         (10, LaboratoryRequest::Play),
         (90_000, LaboratoryRequest::Switch(0)),

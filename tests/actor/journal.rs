@@ -52,7 +52,7 @@ async fn kill_and_resume(stage: Stage, folder: &JournalFolder, class: &Arc<Class
 }
 
 fn run_of(snapshot: &Snapshot) -> String {
-    let log: Vec<_> = snapshot.command_log.iter().collect();
+    let log: Vec<_> = snapshot.run.log().iter().collect();
     format!("{log:#?} {:?} {:?} {:?}", snapshot.view, snapshot.tally, snapshot.operations)
 }
 
@@ -178,8 +178,8 @@ async fn a_text_is_refused_at_the_door_or_a_preset_can_say_it() {
         }
     }
     let snapshot = stage.handle.fresh_snapshot().await;
-    let log = snapshot.command_log.first(usize::MAX).expect("the whole log");
-    assert_eq!(encode_session(&snapshot.scenario, Seed(42), &log, snapshot.end).err(), None);
+    let log = snapshot.commands_so_far().expect("the whole log");
+    assert_eq!(encode_session(&snapshot.scenario, Seed(42), log, snapshot.end).err(), None);
     assert!(refused > 100 && log.len() > 1_000, "{refused} refused, {} commands", log.len());
 }
 

@@ -5,7 +5,7 @@ use laggard::{
         Command, Condition, ConsistencyLevel, CountRange, KeyOperation, NodeFault, NodeStatus, ReadCondition,
         ReplicaCondition,
     },
-    base::{NodeId, RunPosition, SimDuration},
+    base::{KeyId, NodeId, RunPosition, SimDuration},
     data::Value,
     lab::{
         ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, LessonPrompt, Snapshot,
@@ -204,7 +204,7 @@ async fn nothing_that_people_do_meanwhile_breaks_a_step() {
         LaboratoryRequest::Step,
         LaboratoryRequest::SeekTime(ms(0)),
         LaboratoryRequest::ToEnd,
-        LaboratoryRequest::RunUntil(Condition::InFlight(CountRange::ZERO)),
+        LaboratoryRequest::RunUntil(Condition::InFlight(CountRange::ZERO), KeyId(0)),
         LaboratoryRequest::Execute(vec![write(1, "egg"), read(2)], laggard::lab::CommandSource::Program),
         LaboratoryRequest::Redo,
         LaboratoryRequest::Switch(0),
@@ -251,7 +251,7 @@ async fn a_step_performed_in_the_past_says_that_a_branch_starts() {
     stage.after(1_000).await;
     stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
     let branched = next(&mut stage).await;
-    assert_eq!(branched.branches.len(), 1);
+    assert_eq!(branched.run.branches().len(), 1);
     assert_says!(branched, StatusMessage::NewBranch);
 }
 
@@ -280,7 +280,7 @@ async fn a_step_waits_until_its_client_is_free() {
         (ms(160), Some(("the answer".into(), true)))
     );
     let claim = Condition::LastRead(ReadCondition::Stale(CountRange::ZERO));
-    let already = stage.ask(LaboratoryRequest::RunUntil(claim)).await;
+    let already = stage.ask(LaboratoryRequest::RunUntil(claim, KeyId(0))).await;
     assert_says!(already, StatusMessage::Already(_));
 }
 

@@ -4,7 +4,7 @@ use laggard::{
     action::{
         AntiEntropy, Command, Condition, CountRange, HealTarget, NodeFault, ReplicaCondition, SettingChange,
     },
-    base::{NodeId, Probability, SimDuration},
+    base::{KeyId, NodeId, Probability, SimDuration},
     data::Value,
     lab::{ClockState, LaboratoryRequest, Playhead, Snapshot, StaleReadAction, StatusMessage},
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
@@ -23,7 +23,7 @@ async fn a_run_ends_at_the_very_event_that_fulfils_it() {
     let mut stage = Stage::new(three());
     stage.give(write(0, "jam")).await;
     stage.ask(LaboratoryRequest::Pause).await;
-    let running = stage.ask(LaboratoryRequest::RunUntil(CONVERGED)).await;
+    let running = stage.ask(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0))).await;
     assert_eq!((running.clock, running.run_until.as_deref()), (ClockState::Running, Some("converged")));
     let end = stage.until(|snapshot| snapshot.run_until.is_none()).await;
     assert_says!(end, StatusMessage::Reached(_), Stopped);
@@ -31,7 +31,7 @@ async fn a_run_ends_at_the_very_event_that_fulfils_it() {
     let expected = ReplicaCondition::Holds(Value::text("tea"));
     let first = Condition::Replica { node: NodeId(0), key: X, expected };
     assert_eq!(stage.published_in(wall_ms(9_000)).await, 0);
-    let never = stage.ask(LaboratoryRequest::RunUntil(first)).await;
+    let never = stage.ask(LaboratoryRequest::RunUntil(first, KeyId(0))).await;
     assert_eq!(never.clock, ClockState::Running, "acknowledgements are on their way, so it is tried");
     let end = stage.until(|snapshot| snapshot.run_until.is_none()).await;
     assert_says!(end, StatusMessage::Quiescent, Stopped);
@@ -42,7 +42,7 @@ async fn a_run_ends_at_the_very_event_that_fulfils_it() {
 async fn a_run_for_time_ends_on_time_though_nothing_happens() {
     let mut stage = Stage::new(three());
     let until = Condition::Not(Box::new(Condition::Not(Box::new(Condition::Elapsed(SimDuration::secs(70))))));
-    stage.ask(LaboratoryRequest::RunUntil(until)).await;
+    stage.ask(LaboratoryRequest::RunUntil(until, KeyId(0))).await;
     let end = stage.until(|snapshot| snapshot.run_until.is_none()).await;
     assert_says!(end, StatusMessage::NotReached(_), Stopped);
     assert_eq!((end.view.position.at, stage.wall_millis()), (ms(60_000), 60_000));
@@ -51,7 +51,7 @@ async fn a_run_for_time_ends_on_time_though_nothing_happens() {
 #[tokio::test(start_paused = true)]
 async fn what_holds_already_is_not_run_for() {
     let mut stage = Stage::new(three());
-    let already = stage.ask(LaboratoryRequest::RunUntil(CONVERGED)).await;
+    let already = stage.ask(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0))).await;
     assert_says!(already, StatusMessage::Already(_), Running);
     assert!(already.run_until.is_none());
 }
@@ -67,7 +67,7 @@ fn helps(snapshot: &Snapshot) -> &[Command] {
 }
 
 async fn never(mut stage: Stage, what_helps: &[Command]) {
-    let never = stage.ask(LaboratoryRequest::RunUntil(CONVERGED)).await;
+    let never = stage.ask(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0))).await;
     assert_eq!((helps(&never), never.clock), (what_helps, ClockState::Running));
     assert!(never.run_until.is_none());
 }
@@ -112,7 +112,7 @@ async fn what_can_never_be_is_said_at_once_with_the_reason() {
 async fn a_run_is_given_up_when_its_last_hope_dies() {
     let mut stage = Stage::new(three());
     stage.give(write(0, "jam")).await;
-    stage.ask(LaboratoryRequest::RunUntil(CONVERGED)).await;
+    stage.ask(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0))).await;
     tokio::time::sleep(wall_ms(30)).await;
     let partitioned = stage.give(isolate(2)).await;
     assert_eq!(partitioned.clock, ClockState::Running, "n2 is still to come");
@@ -125,7 +125,7 @@ async fn a_run_is_given_up_when_its_last_hope_dies() {
     let set = SettingChange::AntiEntropy(gossiping().settings.anti_entropy);
     stage.give(Command::Set(set)).await;
     stage.give(Command::Heal(HealTarget::All)).await;
-    stage.ask(LaboratoryRequest::RunUntil(CONVERGED)).await;
+    stage.ask(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0))).await;
     let end = stage.until(|snapshot| snapshot.run_until.is_none()).await;
     assert_says!(end, StatusMessage::Reached(_));
     assert_eq!(all_held(&end), "jam jam jam");
@@ -136,14 +136,14 @@ async fn other_requests_may_come_while_something_is_run_for() {
     let mut stage = Stage::new(gossiping());
     let condition = Condition::StaleReads(CountRange::at_least(1));
     stage.give(write(0, "jam")).await;
-    stage.ask(LaboratoryRequest::RunUntil(condition)).await;
+    stage.ask(LaboratoryRequest::RunUntil(condition, KeyId(0))).await;
     let paused = stage.ask(LaboratoryRequest::Pause).await;
     assert!(paused.run_until.is_some(), "a pause does not forget what for");
     assert_eq!(stage.published_in(wall_ms(120_000)).await, 0);
     stage.ask(LaboratoryRequest::Play).await;
     let end = stage.give(read(2)).await;
     assert_says!(end, StatusMessage::Reached(_), Stopped);
-    stage.ask(LaboratoryRequest::RunUntil(CONVERGED)).await;
+    stage.ask(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0))).await;
     let back = stage.ask(LaboratoryRequest::StepBack).await;
     assert_eq!((back.run_until.as_deref(), back.playhead), (None, Playhead::InThePast), "travelling does");
 }
@@ -155,17 +155,17 @@ async fn a_run_in_the_past_goes_through_what_was_done_then() {
     stage.give(write(0, "jam")).await;
     stage.after(1_000).await;
     stage.ask(LaboratoryRequest::SeekTime(ms(500))).await;
-    stage.ask(LaboratoryRequest::RunUntil(Condition::Diverged)).await;
+    stage.ask(LaboratoryRequest::RunUntil(Condition::Diverged, KeyId(0))).await;
     let end = stage.until(|snapshot| snapshot.run_until.is_none()).await;
     assert_says!(end, StatusMessage::Reached(_), Stopped);
-    assert_eq!((end.view.position.at, end.branches.len()), (ms(1_000), 0));
+    assert_eq!((end.view.position.at, end.run.branches().len()), (ms(1_000), 0));
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_run_that_a_stale_read_fulfils_says_both() {
     let mut stage = Stage::with(three(), StaleReadAction::Pause);
     stage.give(write(0, "jam")).await;
-    stage.ask(LaboratoryRequest::RunUntil(Condition::StaleReads(CountRange::exactly(1)))).await;
+    stage.ask(LaboratoryRequest::RunUntil(Condition::StaleReads(CountRange::exactly(1)), KeyId(0))).await;
     let end = stage.give(read(2)).await;
     assert_says!(end, StatusMessage::StaleReadReached(_), Stopped);
     assert!(end.run_until.is_none());
@@ -181,7 +181,7 @@ async fn gossip_switched_on_later_repairs_a_run_that_could_never_be() {
     let every = SimDuration::millis(200);
     let gossip = AntiEntropy { every, ..gossiping().settings.anti_entropy.unwrap() };
     stage.give(Command::Set(SettingChange::AntiEntropy(Some(gossip)))).await;
-    stage.ask(LaboratoryRequest::RunUntil(CONVERGED)).await;
+    stage.ask(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0))).await;
     let end = stage.until(|snapshot| snapshot.run_until.is_none()).await;
     assert_says!(end, StatusMessage::Reached(_));
 }
@@ -193,7 +193,7 @@ async fn what_was_reached_a_moment_ago_is_not_missed_for_a_command() {
     let change = LinkChange::Delay(LatencyDistribution::Fixed(SimDuration::millis(82)));
     stage.give(Command::SetLink { scope, change }).await;
     stage.give(write(0, "jam")).await;
-    stage.ask(LaboratoryRequest::RunUntil(CONVERGED)).await;
+    stage.ask(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0))).await;
     tokio::time::sleep(wall_ms(83)).await;
     assert_eq!(stage.latest().view.position.at, ms(80), "the actor is to wake again at 84 ms");
     let written = stage.give(write(0, "fig")).await;

@@ -202,14 +202,11 @@ impl HandoutContent {
     /// The run beside the one that the script compares it with during this line, if it does.
     pub(super) fn comparison(&self, line: &NarrationLine) -> Option<Snapshot> {
         let mut steps = self.scenario().script.iter().zip(&self.report.step_positions);
-        let step = steps.position(|(step, at)| {
-            matches!(&step.action, StepAction::Say(text) | StepAction::Predict { question: text, .. }
-                if *text == line.text && *at == line.at)
-        })?;
+        let step = steps.position(|(step, at)| step.prompt() == Some(&*line.text) && *at == line.at)?;
         let (change, (key, _)) = (StepFocus::of(self.scenario(), step).comparison?, self.focus_by_step[step]);
         let mut run = self.report.timeline.restarted();
         run.replay_to(&self.report.timeline, line.at);
-        let mut snapshot = lab::paused_snapshot(&run, key, None, None);
+        let mut snapshot = lab::paused_snapshot(&run, key, None);
         snapshot.comparison = Some(Arc::new(lab::paused_comparison(&run, change, key)?));
         Some(snapshot)
     }

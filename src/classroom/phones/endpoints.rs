@@ -26,7 +26,7 @@ use crate::{
     action::KeyOperation,
     classroom::speaker_notes::SpeakerNotes,
     data::ValueKind,
-    lab::{Snapshot, format_typed},
+    lab::format_typed,
     scenario::file::PhoneAccess,
     serve::{
         access::{StudentAddress, TOKEN_COOKIE, cookie, random_token},
@@ -165,12 +165,16 @@ pub(crate) async fn read_or_write(
     let participant = require_participant(&service.class, &headers)?;
     let (snapshot, class) = (service.snapshot(), service.class.state());
     let is_own_key = own || (write.is_some() && snapshot.script.phones == PhoneAccess::OwnKey);
+    let shown = snapshot.key_or_focus(&class.screen.key);
     let action = match write.as_deref().map(str::trim) {
         None => KeyOperation::Read,
         Some(text) if is_own_key => parse_operation(ValueKind::Value, check_value(text)?)?,
-        Some(text) => parse_for_screen(&snapshot, check_value(text)?)?,
+        Some(text) => parse_operation(
+            snapshot.view.settings.kind(shown),
+            &format_typed(&snapshot, shown, check_value(text)?),
+        )?,
     };
-    let key = if is_own_key { &*participant.name } else { snapshot.key_name(snapshot.focus) };
+    let key = if is_own_key { &*participant.name } else { snapshot.key_name(shown) };
     let CompletedOperation { operation, place, .. } = service.run_operation(&request, key, action).await?;
     let snapshot = service.snapshot();
     let at = if is_own_key { snapshot.view.position.at } else { operation.invoked.at.at };
@@ -188,14 +192,6 @@ fn check_value(text: &str) -> Result<&str, HttpError> {
         return Err(HttpError::bad_request("That is no value.", advice));
     }
     Ok(text)
-}
-
-/// A write in the format of the key on the screen.
-fn parse_for_screen(snapshot: &Snapshot, text: &str) -> Result<KeyOperation, HttpError> {
-    parse_operation(
-        snapshot.view.settings.kind(snapshot.focus),
-        &format_typed(snapshot, snapshot.focus, text),
-    )
 }
 
 fn parse_operation(kind: ValueKind, text: &str) -> Result<KeyOperation, HttpError> {

@@ -29,7 +29,8 @@ pub(super) fn phone_state(
     snapshot: &Snapshot,
     copied: &CopyOperations,
 ) -> Json {
-    let (key, is_story) = (snapshot.focus, snapshot.script.phones == PhoneAccess::OwnKey);
+    let (key, is_story) =
+        (snapshot.key_or_focus(&class.screen.key), snapshot.script.phones == PhoneAccess::OwnKey);
     let offers: Vec<String> = match snapshot.view.settings.kind(key) {
         _ if is_story => OWN_KEY_OFFERS.map(str::to_owned).into(),
         ValueKind::GrowCounter => vec!["+1".into()],

@@ -1,12 +1,10 @@
 //! The diagnoses under way. They advance in slices, so that requests never wait for them.
 
-use std::sync::Arc;
-
 use crate::{
     base::{KeyId, NodeId, RunPosition},
     lab::{
         ClockState, Explanation, Narrator, Timeline, ToldRead,
-        diagnosis::{DeliveryPreviews, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
+        diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
     },
 };
 
@@ -22,30 +20,32 @@ fn moment(timeline: &Timeline) -> Moment {
 
 #[derive(Debug, Default)]
 pub(super) struct ActiveDiagnoses {
-    /// The replica that the user asked about.
-    pub(super) replica: Option<NodeId>,
+    /// The replica and the key that the user asked about.
+    pub(super) explained: Option<(NodeId, KeyId)>,
     /// The told read of the present moment. A question about its replica and its key is about that read.
     pub(super) told_read: Option<ToldRead>,
     /// Explains that replica, or an anomaly at it.
     subject: Option<(Moment, DiagnosisSubject, Diagnosis)>,
     /// Finds out how all replicas come to agree.
     convergence: Option<(Moment, Diagnosis)>,
-    delivery_previews: (RunPosition, DeliveryPreviews),
 }
 
 impl ActiveDiagnoses {
-    fn subject(&self, timeline: &Timeline, focus: KeyId) -> Option<DiagnosisSubject> {
-        let of_read = self.explained_read(focus).map(|read| read.subject(timeline));
-        of_read.or_else(|| self.replica.map(|node| DiagnosisSubject::at(timeline, node, focus)))
+    /// `None` also if the run lacks the replica or the key.
+    fn subject(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
+        let ((node, key), simulation) = (self.explained?, timeline.simulation());
+        let of_replica = || DiagnosisSubject::at(timeline, node, key);
+        (node.index() < simulation.scenario().replicas.len() && key.index() < simulation.keys().len())
+            .then(|| self.explained_read().map_or_else(of_replica, |read| read.subject(timeline)))
     }
 
-    fn explained_read(&self, focus: KeyId) -> Option<ToldRead> {
-        self.told_read.filter(|read| Some(read.node) == self.replica && read.key == focus)
+    fn explained_read(&self) -> Option<ToldRead> {
+        self.told_read.filter(|read| Some((read.node, read.key)) == self.explained)
     }
 
     /// Works for a slice on the question of the user, then on convergence.
-    pub(super) fn advance(&mut self, timeline: &Timeline, focus: KeyId, clock: ClockState) {
-        self.advance_subject(timeline, focus, clock);
+    pub(super) fn advance(&mut self, timeline: &Timeline, clock: ClockState) {
+        self.advance_subject(timeline, clock);
         if timeline.is_in_past() || timeline.simulation().converged() {
             self.convergence = None;
             return;
@@ -65,10 +65,10 @@ impl ActiveDiagnoses {
     }
 
     /// Works for a slice on the question of the user, while the clock stands.
-    pub(super) fn advance_subject(&mut self, timeline: &Timeline, focus: KeyId, clock: ClockState) {
+    pub(super) fn advance_subject(&mut self, timeline: &Timeline, clock: ClockState) {
         let known = self.subject.take();
         if clock == ClockState::Stopped
-            && let Some(subject) = self.subject(timeline, focus)
+            && let Some(subject) = self.subject(timeline)
         {
             let now = moment(timeline);
             let known = known.filter(|(moment, about, _)| *moment == now && *about == subject);
@@ -94,26 +94,13 @@ impl ActiveDiagnoses {
         self.is_answered() && self.convergence.as_ref().is_none_or(|(_, diagnosis)| diagnosis.is_over())
     }
 
-    /// Finds out what the messages on their way would do if they arrived now.
-    pub(super) fn preview_deliveries(&mut self, timeline: &Timeline, focus: KeyId) {
-        let previews = Narrator { timeline }.preview_deliveries(focus);
-        self.delivery_previews = (timeline.position(), Arc::new(previews));
-    }
-
-    /// Empty unless a preview was made at this moment.
-    pub(super) fn delivery_previews(&self, timeline: &Timeline) -> DeliveryPreviews {
-        let (at, previews) = &self.delivery_previews;
-        if *at == timeline.position() { Arc::clone(previews) } else { DeliveryPreviews::default() }
-    }
-
-    pub(super) fn explanation(&self, timeline: &Timeline, focus: KeyId) -> Explanation {
+    pub(super) fn explanation(&self, timeline: &Timeline) -> Explanation {
         let narrator = Narrator { timeline };
-        let explain =
-            |subject: &DiagnosisSubject, findings: &DiagnosisResult| match self.explained_read(focus) {
-                Some(read) => narrator.read_explanation(&read, subject, findings),
-                None => narrator.explanation(subject, findings),
-            };
-        match (&self.subject, self.subject(timeline, focus)) {
+        let explain = |subject: &DiagnosisSubject, findings: &DiagnosisResult| match self.explained_read() {
+            Some(read) => narrator.read_explanation(&read, subject, findings),
+            None => narrator.explanation(subject, findings),
+        };
+        match (&self.subject, self.subject(timeline)) {
             (Some((_, subject, diagnosis)), _) => explain(subject, diagnosis.findings()),
             (None, Some(subject)) => {
                 let mut explanation = explain(&subject, &DiagnosisResult::default());

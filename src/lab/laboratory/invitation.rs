@@ -2,7 +2,8 @@
 //! waits, shortly before the write reaches another replica.
 
 use crate::{
-    base::{SimDuration, SimTime},
+    action::Command,
+    base::{KeyId, SimDuration, SimTime},
     lab::{CommandSource, Speed, StatusMessage, freshness::staleness},
 };
 
@@ -30,9 +31,18 @@ impl Laboratory {
     pub(super) fn check_invitation(&mut self) {
         let now = self.timeline.position().at;
         let is_due = self.invitation_at.take_if(|at| *at <= now) == Some(now) && self.is_newcomer();
-        if is_due && staleness(&self.timeline, self.shown_key()).iter().any(Option::is_some) {
+        let is_stale = |key| staleness(&self.timeline, key).iter().any(Option::is_some);
+        if is_due && is_stale(self.first_key()) {
             self.stop();
             self.notify(StatusMessage::WaitsForRead);
+        }
+    }
+
+    /// The key of the first command, which the screen showed then. If that command has none, the preset's key.
+    fn first_key(&self) -> KeyId {
+        match self.timeline.log().first().map(|logged| &logged.command) {
+            Some(Command::Submit(operation)) => operation.key,
+            _ => self.scenario.focus,
         }
     }
 

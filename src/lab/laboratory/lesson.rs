@@ -166,8 +166,8 @@ impl Laboratory {
             Ok(())
         });
         self.steps_before_playhead = index + 1;
-        self.focus = view.focus.as_ref().and_then(|focus| focus.key).unwrap_or(self.focus);
         self.script = view;
+        self.follow_step_key();
         self.update_lesson_comparison();
         self.said_at = self.timeline.position();
         self.refresh_script_view();
@@ -250,9 +250,15 @@ impl Laboratory {
     /// Returns true if another step has begun.
     fn follow_step_focus(&mut self) -> bool {
         let Some(focus) = self.runner.new_focus(self.script.focus.as_ref()) else { return false };
-        self.focus = focus.key.unwrap_or(self.focus);
         self.script.focus = Some(focus);
+        self.follow_step_key();
         true
+    }
+
+    fn follow_step_key(&mut self) {
+        if let Some(key) = self.script.focus.as_ref().and_then(|focus| focus.key) {
+            (self.focus, self.focus_changes) = (key, self.focus_changes + 1);
+        }
     }
 
     /// Ends a step of a resumed run at the playhead. The journal has given its command already.

@@ -8,12 +8,12 @@ use crate::{
     base::{KeyId, RunPosition, Seed, SimTime},
     check::{AnomalyKind, ConsistencyChecker},
     lab::{
-        ClockState, GoalAttempt, LaboratoryRequest, Notification, Observer, SavedRun, ScriptView,
-        SharedCommandLog, Speed, StatusMessage, Timeline, TimelineRewrite,
+        ClockState, GoalAttempt, LaboratoryRequest, Notification, SavedRun, ScriptView, Speed, StatusMessage,
+        Timeline, TimelineRewrite,
         class_copy::ClassCopy,
         comparison::ComparisonRun,
-        events::SnapshotCache,
         script::{RunTarget, ScriptPosition, ScriptRunner, SessionReplay, StepResult},
+        snapshot_cache::SnapshotCache,
     },
     scenario::{PresetChange, Scenario},
 };
@@ -118,12 +118,9 @@ pub struct Laboratory {
     pub(super) speed: Speed,
     /// The driver must map its clock to virtual time again.
     pub(super) clock_changed: bool,
-    /// The key that people look at.
+    /// The key that the script named last, and how often it has named one.
     pub(super) focus: KeyId,
-    /// The observer whose knowledge the screen shows.
-    pub(super) fog: Option<Observer>,
-    /// How many of the newest operations have their outcome in snapshots.
-    pub(super) write_outcomes: usize,
+    pub(super) focus_changes: u64,
     pub(super) runner: ScriptRunner,
     pub(super) script: ScriptView,
     pub(super) script_advance: ScriptAdvance,
@@ -151,7 +148,6 @@ pub struct Laboratory {
     pub(super) comparison: Option<ComparisonRun>,
     /// The comparison that the script asked for.
     pub(super) lesson_comparison: Option<PresetChange>,
-    pub(super) command_log: SharedCommandLog,
     /// The clock stands, and the run goes to this time as fast as possible.
     pub(super) fast_forward_to: Option<SimTime>,
     /// Until it is done, time stands and requests wait.
@@ -174,8 +170,7 @@ impl Laboratory {
             speed: Speed::NORMAL,
             clock_changed: true,
             focus: scenario.focus,
-            fog: None,
-            write_outcomes: 0,
+            focus_changes: 0,
             runner: ScriptRunner::new(Arc::clone(&scenario)),
             script: ScriptView::default(),
             script_advance: ScriptAdvance::Step,
@@ -196,7 +191,6 @@ impl Laboratory {
             cache: SnapshotCache::default(),
             comparison: None,
             lesson_comparison: None,
-            command_log: SharedCommandLog::default(),
             fast_forward_to: None,
             replay: None,
             deferred_requests: Vec::new(),

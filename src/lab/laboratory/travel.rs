@@ -4,7 +4,7 @@ use std::{mem, sync::Arc};
 
 use crate::{
     action::Condition,
-    base::{RunPosition, SimDuration, SimTime},
+    base::{KeyId, RunPosition, SimDuration, SimTime},
     check::{Anomaly, AnomalyKind},
     lab::{
         ANOMALY_SEARCH_LIMIT, AwaitedEvent, CannotTravel, ClockState, StatusMessage, Timeline, quiescence,
@@ -141,8 +141,14 @@ impl Laboratory {
         true
     }
 
-    pub(super) fn run_until(&mut self, condition: Condition, limit: SimDuration, clock_after: ClockState) {
-        let description = condition_text(&condition, self.focus, &self.timeline.simulation().names());
+    pub(super) fn run_until(
+        &mut self,
+        condition: Condition,
+        key: KeyId,
+        limit: SimDuration,
+        clock_after: ClockState,
+    ) {
+        let description = condition_text(&condition, key, &self.timeline.simulation().names());
         if self.timeline.meets(&condition) {
             self.notify(StatusMessage::Already(description));
         } else if let Some(why) = quiescence::why_never(&condition, &self.timeline) {

@@ -117,9 +117,7 @@ impl Ui {
             return Err(Refusal::NoMessage);
         }
         self.overlay = Overlay::list(ListKind::Messages, message_entries(snapshot));
-        let pause = snapshot.is_running().then_some(LaboratoryRequest::Pause);
-        let requests = pause.into_iter().chain([LaboratoryRequest::PreviewDeliveries]);
-        Ok(requests.map(Effect::Request).collect())
+        Ok(snapshot.is_running().then_some(Effect::Request(LaboratoryRequest::Pause)).into_iter().collect())
     }
 
     pub(super) fn open_message_faults(&mut self, id: MessageId, snapshot: &Snapshot) -> ActionResult {

@@ -37,7 +37,7 @@ impl Ui {
         if IS_WEB_PAGE {
             return Ok(vec![Effect::Copy { what: LINK.into(), text: address }]);
         }
-        let mut given = snapshot.command_log.iter().take(snapshot.commands.0);
+        let mut given = snapshot.run.log().iter().take(snapshot.commands.0);
         let by_hand = given.any(|entry| matches!(entry.cause, CommandSource::Key(_)));
         let (what, command) = match self.preset.as_deref().filter(|_| !by_hand) {
             Some(preset) => (

@@ -63,10 +63,9 @@ impl Ui {
     fn start_attempt(&mut self, goal: &Goal, snapshot: &Snapshot) -> Vec<Effect> {
         (self.hint, self.view) = (0, View::Cluster);
         let home = snapshot.scenario.client(goal.client).map_or(0, |client| client.node.index());
-        let mut effects = self.select_replica(home);
+        self.select_replica(home);
         self.selection.keep_client(goal.client);
-        effects.insert(0, Effect::Request(LaboratoryRequest::Try));
-        effects
+        vec![Effect::Request(LaboratoryRequest::Try)]
     }
 
     fn is_lesson_over(&self, snapshot: &Snapshot) -> bool {
@@ -169,7 +168,7 @@ impl Ui {
             _ => None,
         };
         if let Some(key) = snapshot.view.keys.get(snapshot.focus.index()) {
-            let (is_paused, generation) = (!snapshot.is_running(), snapshot.markers.generation);
+            let (is_paused, generation) = (!snapshot.is_running(), snapshot.run.generation());
             self.class.show(ScreenSummary {
                 key: Arc::clone(key),
                 said,

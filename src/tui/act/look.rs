@@ -1,7 +1,7 @@
 //! What the screen shows: views, side panel, layout, fog, theme, help.
 
 use crate::{
-    lab::{LaboratoryRequest, Snapshot},
+    lab::Snapshot,
     sentences::Refusal,
     terminal::theme::Theme,
     tui::{
@@ -36,29 +36,20 @@ impl Ui {
 
     pub(super) fn toggle_side_panel(&mut self, panel: SidePanel) -> Vec<Effect> {
         self.side_panel = if self.side_panel == panel { SidePanel::Closed } else { panel };
-        let about = (self.side_panel == SidePanel::Explanation).then_some(self.selection.replica);
-        vec![Effect::Request(LaboratoryRequest::Explain(about))]
+        Vec::new()
     }
 
     /// Opens on the read that was just judged or told, wherever it was; else on the selected replica.
     pub(super) fn toggle_explanation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let mut effects = Vec::new();
         if self.side_panel != SidePanel::Explanation
             && let Some(read) = self.explanation.restart()
         {
             self.selection.replica = read.node;
             // The next read or write still comes from the same client.
             self.selection.keep_client(self.selection.client);
-            effects.extend(
-                (read.key != snapshot.focus).then_some(Effect::Request(LaboratoryRequest::Focus(read.key))),
-            );
+            self.selection.choose_key(read.key, snapshot);
         }
-        effects.extend(self.toggle_side_panel(SidePanel::Explanation));
-        effects
-    }
-
-    pub(super) fn close_side_panel(&mut self) -> Vec<Effect> {
-        self.toggle_side_panel(self.side_panel)
+        self.toggle_side_panel(SidePanel::Explanation)
     }
 
     pub(super) fn cycle_view(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
@@ -79,7 +70,7 @@ impl Ui {
     /// Closes what lies on top.
     pub(super) fn close(&mut self) -> Vec<Effect> {
         match self.overlay {
-            Overlay::None if self.side_panel != SidePanel::Closed => return self.close_side_panel(),
+            Overlay::None if self.side_panel != SidePanel::Closed => self.side_panel = SidePanel::Closed,
             Overlay::None if self.scroll > 0 => self.scroll = 0,
             Overlay::None => {
                 self.view = View::Cluster;

@@ -22,6 +22,7 @@ impl Ui {
     /// Open lists stay up to date while the run goes on.
     fn refresh_lists(&mut self, snapshot: &Snapshot) {
         if let Some(list) = self.overlay.list_of(ListKind::Messages)
+            && !snapshot.is_running()
             && !snapshot.delivery_previews.is_empty()
         {
             list.entries = message_entries(snapshot);
@@ -56,7 +57,7 @@ impl Ui {
         }
         self.step_focus.clone_from(focus);
         if let Some((client, node)) = focus.as_ref().and_then(|focus| focus.endpoints) {
-            self.pending_effects = self.select_replica(node.index());
+            self.select_replica(node.index());
             self.selection.keep_client(client);
         }
     }

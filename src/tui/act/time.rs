@@ -93,7 +93,7 @@ impl Ui {
 
     /// Marks the moment, or removes its mark.
     pub(super) fn toggle_mark(&mut self, snapshot: &Snapshot) -> ActionResult {
-        let (line, at) = (snapshot.markers.generation, snapshot.view.position);
+        let (line, at) = (snapshot.run.generation(), snapshot.view.position);
         if let Some(index) = self.marks.iter().position(|mark| (mark.line, mark.at) == (line, at)) {
             let removed = self.marks.remove(index);
             return Ok(self.done(format!("mark {} is taken away", removed.number)));
@@ -107,7 +107,7 @@ impl Ui {
 
     /// Lists the branches and marks.
     pub(super) fn open_branches(&mut self, snapshot: &Snapshot) -> ActionResult {
-        if snapshot.branches.is_empty() && self.marks.is_empty() {
+        if snapshot.run.branches().is_empty() && self.marks.is_empty() {
             return Err(Refusal::NoBranches);
         }
         let mark = |mark: &TimelineMark| {
@@ -130,7 +130,7 @@ impl Ui {
         }
         self.status.show(format!("mark {number}, at {}", at.at));
         // On another line the same step may be at another time.
-        let is_same_line = line == snapshot.markers.generation;
+        let is_same_line = line == snapshot.run.generation();
         let request =
             if is_same_line { LaboratoryRequest::Seek(at) } else { LaboratoryRequest::SeekTime(at.at) };
         Ok(vec![Effect::Request(request)])

@@ -96,8 +96,8 @@ impl Ui {
             _ => return self.select_replica_by(action, snapshot),
         };
         self.explanation.restart();
-        let key = KeyId::at((snapshot.focus.index() + step) % keys);
-        Ok(vec![Effect::Request(LaboratoryRequest::Focus(key))])
+        self.selection.choose_key(KeyId::at((snapshot.focus.index() + step) % keys), snapshot);
+        Ok(Vec::new())
     }
 
     fn select_replica_by(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
@@ -154,7 +154,7 @@ impl Ui {
             PromptKind::Filter => return Ok(Vec::new()),
             PromptKind::Until => {
                 let condition = parse_condition(&prompt.text, snapshot)?;
-                return Ok(vec![Effect::Request(LaboratoryRequest::RunUntil(condition))]);
+                return Ok(vec![Effect::Request(LaboratoryRequest::RunUntil(condition, snapshot.focus))]);
             }
             PromptKind::Write => Action::WriteTyped,
             PromptKind::Read => Action::ReadTyped,

@@ -4,7 +4,7 @@
 use crate::{
     check::run_history::{RunOperation, Standing},
     lab::{LessonPrompt, Snapshot},
-    scenario::StepAction,
+    scenario::ScriptStep,
     terminal::paint::{ColourRole, Painter, Rect, RemainingArea, bold, cells},
     tui::{
         cluster, coach,
@@ -110,10 +110,7 @@ fn text_columns(area: Rect) -> u16 {
 fn story_size(paint: &Painter<'_>, snapshot: &Snapshot) -> (PixelSize, u16) {
     let screen = paint.buffer.area;
     let longest = |size: PixelSize| {
-        let texts = snapshot.scenario.script.iter().filter_map(|step| match &step.action {
-            StepAction::Say(text) | StepAction::Predict { question: text, .. } => Some(text),
-            _ => None,
-        });
+        let texts = snapshot.scenario.script.iter().filter_map(ScriptStep::prompt);
         let text = texts.max_by_key(|text| text.len());
         let lines = text.and_then(|text| size.wrap(text.split_whitespace(), " ", text_columns(screen)));
         lines.map(|lines| cells(lines.len()).saturating_mul(size.line_rows()))

@@ -47,7 +47,7 @@ impl MessageLanes<'_> {
                 parcels.push((place, message));
             }
         }
-        for dropped in &snapshot.dropped_messages {
+        for dropped in &*snapshot.dropped_messages {
             let whole = self.rows_between(dropped.from, dropped.to);
             let arrived =
                 matches!(dropped.reason, DropReason::Down | DropReason::InboxFull | DropReason::Expired);

@@ -57,14 +57,19 @@ pub(crate) fn value_spans(
     value(paint, CardContext { ui, snapshot, node }, width)
 }
 
-fn draw_framed(paint: &mut Painter<'_>, area: Rect, size: CardSize, ctx: CardContext<'_>) {
-    paint.clear(area);
-    let (frame, role) = if ctx.is_selected() {
+/// The frame of a card. That of the selected replica stands out.
+pub(crate) fn draw_outline(paint: &mut Painter<'_>, area: Rect, ui: &Ui, node: NodeId) {
+    let (frame, role) = if ui.selection.replica == node {
         (paint.glyphs.selected_frame, ColourRole::Title)
     } else {
         (paint.glyphs.frame, ColourRole::Border)
     };
     paint.outline(area, &frame, paint.style(role));
+}
+
+fn draw_framed(paint: &mut Painter<'_>, area: Rect, size: CardSize, ctx: CardContext<'_>) {
+    paint.clear(area);
+    draw_outline(paint, area, ctx.ui, ctx.node);
     let edge = Rect { x: area.x + 1, width: area.width.saturating_sub(2), ..area };
     draw_top_edge(paint, edge, size, ctx);
     let bottom = Rect { y: area.bottom().saturating_sub(1), height: 1, ..edge };

@@ -86,7 +86,7 @@ impl Streets<'_> {
             let length = if message.is_blocked() { self.blocked_length(&path) } else { path.len() };
             draw_trail(paint, &path[..length]);
         }
-        for drop in &self.snapshot.dropped_messages {
+        for drop in &*self.snapshot.dropped_messages {
             let path = route(self.layout, drop.from.index(), drop.to.index());
             let arrived =
                 matches!(drop.reason, DropReason::Down | DropReason::InboxFull | DropReason::Expired);

@@ -155,7 +155,7 @@ impl RegionAdvisor<'_> {
         }
         let stale_leader = |region: usize| {
             let leader = self.leader(region)?;
-            snapshot.staleness[leader.index()].is_some().then_some((region, leader))
+            snapshot.is_stale(leader).then_some((region, leader))
         };
         let mut regions = std::iter::once(self.home).chain(0..self.policy.groups.len());
         let (region, leader) = regions.find_map(stale_leader)?;

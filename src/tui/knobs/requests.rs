@@ -105,8 +105,8 @@ pub(super) fn read_level(snapshot: &Snapshot) -> KnobResult {
 /// A level with what both promise, and how stale a read right after a write is expected to be.
 fn level_setting(level: ConsistencyLevel, snapshot: &Snapshot) -> Setting {
     let overlap = overlap_text(&snapshot.view.settings, snapshot.zone_of(NodeId(0)));
-    let forecast = (*snapshot.forecast).as_ref().ok();
-    let stale = forecast.map(|forecast| format_per_mille(forecast.stale_at(SimDuration::ZERO)));
+    let forecast = snapshot.forecast();
+    let stale = (*forecast).as_ref().ok().map(|it| format_per_mille(it.stale_at(SimDuration::ZERO)));
     Setting::Level { level, overlap, stale }
 }
 

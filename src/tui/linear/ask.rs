@@ -28,7 +28,7 @@ use crate::{
     },
 };
 
-use super::state::{self, LineOutput, Repl};
+use super::state::{LineOutput, Repl};
 
 /// Steps that one request may take.
 const MAX_STEPS: usize = 2_000_000;
@@ -67,17 +67,6 @@ impl Repl {
         };
         match request {
             LaboratoryRequest::Comparison(_) => say("side by side is for the screen"),
-            LaboratoryRequest::Focus(_) => {
-                self.run_request(request, say);
-                say(&format!("the key is {}", state::focused_key(&self.snapshot())));
-            }
-            LaboratoryRequest::Explain(_) => {
-                self.ui.side_panel = SidePanel::Closed;
-                self.run_request(request, say);
-                self.laboratory.finish_diagnosis();
-                say(&self.snapshot().explanation.lines.join("\n"));
-                self.run_request(LaboratoryRequest::Explain(None), say);
-            }
             LaboratoryRequest::Step => self.step(say),
             request => self.run_request(request, say),
         }
@@ -86,6 +75,16 @@ impl Repl {
         if changes_time && (after != before || is_silent.get()) {
             say(&format!("It is {}.", after.at));
         }
+    }
+
+    /// Prints the whole explanation of the selected replica, and closes it.
+    pub(super) fn explain(&mut self, say: LineOutput<'_>) {
+        let about = (self.ui.selection.replica, self.snapshot().focus);
+        self.ui.side_panel = SidePanel::Closed;
+        self.run_request(LaboratoryRequest::Explain(Some(about)), say);
+        self.laboratory.finish_diagnosis();
+        say(&self.snapshot().explanation.lines.join("\n"));
+        self.run_request(LaboratoryRequest::Explain(None), say);
     }
 
     /// Steps to the next event that is printed.
@@ -171,7 +170,9 @@ impl Repl {
     pub(super) fn run_until(&mut self, condition: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
         if [" holds ", " lacks "].iter().any(|verb| condition.contains(verb)) {
             return match parse_condition(condition, snapshot) {
-                Ok(condition) => self.handle_request(LaboratoryRequest::RunUntil(condition), say),
+                Ok(condition) => {
+                    self.handle_request(LaboratoryRequest::RunUntil(condition, snapshot.focus), say)
+                }
                 Err(why) => say(&why),
             };
         }
@@ -248,11 +249,6 @@ fn without_clock(request: LaboratoryRequest) -> Option<LaboratoryRequest> {
         | LaboratoryRequest::Pause
         | LaboratoryRequest::SetSpeed(_)
         | LaboratoryRequest::ClearBreakpoint
-        | LaboratoryRequest::Explain(None)
-        | LaboratoryRequest::PreviewDeliveries
-        | LaboratoryRequest::Fog(_)
-        | LaboratoryRequest::WriteOutcomes(_)
-        | LaboratoryRequest::Chart(_)
         | LaboratoryRequest::Comparison(None)
         | LaboratoryRequest::CancelReplay
         | LaboratoryRequest::Frame => None,
@@ -267,8 +263,6 @@ fn changes_time(request: &LaboratoryRequest) -> bool {
         LaboratoryRequest::Execute(..)
             | LaboratoryRequest::Undo
             | LaboratoryRequest::Redo
-            | LaboratoryRequest::Focus(_)
-            | LaboratoryRequest::Explain(_)
             | LaboratoryRequest::Comparison(_)
             | LaboratoryRequest::Load(..)
     )

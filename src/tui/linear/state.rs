@@ -37,7 +37,7 @@ impl Repl {
 
     /// Without the notification, which was printed as the result of its request.
     pub(super) fn snapshot(&mut self) -> Snapshot {
-        let mut snapshot = self.laboratory.snapshot();
+        let mut snapshot = self.ui.shown(&self.laboratory.snapshot());
         snapshot.notification = Notification::default();
         snapshot
     }
@@ -82,8 +82,8 @@ pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput
         "At {}{}: {} on {}: {} over {} replicas, {} in flight.",
         view.position.at,
         if snapshot.is_in_past() { ", in the past" } else { "" },
-        if convergence.converged() { "CONVERGED" } else { "DIVERGED" },
-        focused_key(snapshot),
+        convergence.word(),
+        snapshot.key_name(snapshot.focus),
         pluralize(count_values(convergence.groups.iter().map(|(held, _)| held)), "value"),
         convergence.copies,
         view.messages.len(),
@@ -100,9 +100,9 @@ pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput
         let links = pluralize(view.partitions.len() as u64, "link");
         say(&format!("{links} partitioned; every replica still reaches every other by some way."));
     }
-    for (key, lost) in &snapshot.lost_writes {
-        let of = if *key == snapshot.focus { "" } else { &format!(" of {}", snapshot.key_name(*key)) };
-        say(&format!("{}{of} LOST.", pluralize(*lost, "acknowledged write")));
+    for (key, lost) in snapshot.lost_writes() {
+        let of = if key == snapshot.focus { "" } else { &format!(" of {}", snapshot.key_name(key)) };
+        say(&format!("{}{of} LOST.", pluralize(lost, "acknowledged write")));
     }
 }
 
@@ -129,10 +129,6 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
         line += outage.large;
     }
     line
-}
-
-pub(super) fn focused_key(snapshot: &Snapshot) -> &str {
-    snapshot.view.keys.get(snapshot.focus.index()).map_or("", |key| key)
 }
 
 /// The versions that lost against the shown one. A delete that lost is no value.

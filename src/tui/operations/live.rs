@@ -60,7 +60,7 @@ impl<'a> RunRows<'a> {
             max_width,
             drop_priority,
         };
-        let wrongs = Wrongs::of(&snapshot.operations, &snapshot.anomaly_log);
+        let wrongs = Wrongs::of(&snapshot.operations, snapshot.run.ledger().anomalies());
         Self { snapshot, precision, wrongs, columns: columns.map(column).into() }
     }
 

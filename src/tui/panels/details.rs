@@ -277,8 +277,8 @@ fn add_waiting_writes(fields: &mut FieldWriter<'_, '_>, view: &ReplicaView) {
 fn add_session(fields: &mut FieldWriter<'_, '_>, ui: &Ui, snapshot: &Snapshot) {
     let Some(client) = snapshot.view.clients.get(ui.selection.client.index()) else { return };
     let policy = &client.policy;
-    let checks = snapshot.badges.get(ui.selection.client.index()).into_iter().flatten();
-    if checks.into_iter().any(|badge| badge.checks > 0) {
+    let checks = snapshot.run.ledger().guarantee_tallies(ui.selection.client);
+    if checks.iter().any(|badge| badge.checks > 0) {
         fields.add(
             "verdicts",
             &format!("{}: {}", client.name, badges(ui.selection.client, ui.glyphs, snapshot)),
@@ -341,7 +341,7 @@ pub(crate) fn detail_lines(
     if !is_explained {
         return inspector_lines(paint, width, ui, snapshot);
     }
-    let is_stale = snapshot.staleness_explanation.as_ref().is_some_and(|why| why.staleness.is_some());
+    let is_stale = snapshot.is_stale(ui.selection.replica);
     let role = |index| match index {
         _ if !is_stale => ColourRole::Fresh,
         0 => ColourRole::Stale,

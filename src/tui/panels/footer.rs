@@ -50,7 +50,7 @@ fn tally_text(snapshot: &Snapshot, died: &str) -> String {
     let failed = refused + timed_out;
     let some = |count: u64, word: &str| if count > 0 { format!("  {word} {count}") } else { String::new() };
     let (dropped, branches) =
-        (some(lost + partition + down, died), some(snapshot.branches.len() as u64, "branches"));
+        (some(lost + partition + down, died), some(snapshot.run.branches().len() as u64, "branches"));
     // The number would help to answer a question.
     let stale = if snapshot.has_question() { String::new() } else { format!(" ({stale_reads} stale)") };
     format!("   reads {reads}{stale}  writes {writes}  failed {failed}{dropped}{branches}")

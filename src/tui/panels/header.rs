@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::{
     action::ConsistencyLevel,
     lab::{ClockState, Playhead, Snapshot},
-    scenario::StepAction,
+    scenario::ScriptStep,
     sentences::ratio,
     sim::{NodeStatus, ReplicaView},
     terminal::paint::{ColourRole, Line, Painter, Rect, Span, cells, join, spans_width, wrap, wrap_words},
@@ -118,10 +118,7 @@ pub(crate) fn advice_rows(area: Rect, ui: &Ui, snapshot: &Snapshot) -> u16 {
     if let Some(page) = ui.export {
         return page.sentence;
     }
-    let texts = snapshot.scenario.script.iter().filter_map(|step| match &step.action {
-        StepAction::Say(text) | StepAction::Predict { question: text, .. } => Some(&**text),
-        _ => None,
-    });
+    let texts = snapshot.scenario.script.iter().filter_map(ScriptStep::prompt);
     let needed = |text: &str| {
         let lines = wrap(text, area.width.saturating_sub(4));
         let last = lines.last().map_or(0, |line| line.width());

@@ -39,7 +39,7 @@ fn list_title(paint: &Painter<'_>, kind: ListKind, ui: &Ui, snapshot: &Snapshot)
         ListKind::Branch => "Branches: Enter goes over; this line stays as a branch",
         ListKind::Verdicts if ui.history().is_some() => "Keys: type to search, Enter goes there",
         ListKind::Verdicts => {
-            let (here, known) = snapshot.anomaly_counts;
+            let (here, known) = snapshot.anomaly_counts();
             return format!(
                 "Verdicts, {here} of {known} anomalies so far: Enter goes there, e then explains"
             );

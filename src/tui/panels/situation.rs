@@ -279,7 +279,7 @@ fn replication_line(
 ) -> Line<'static> {
     let mut spans = Vec::new();
     let gap = if width < 80 { " " } else { "  " };
-    for (key, lost) in snapshot.lost_writes.iter().filter(|_| !snapshot.has_question()) {
+    for (key, lost) in snapshot.lost_writes().iter().filter(|_| !snapshot.has_question()) {
         let of = match losses {
             _ if *key == snapshot.focus => String::new(),
             LossScope::FocusedKey => continue,

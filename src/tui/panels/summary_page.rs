@@ -96,7 +96,7 @@ fn describe_question(result: &QuestionResult) -> String {
 /// Answers and losses of the run.
 fn describe_run(snapshot: &Snapshot) -> String {
     let tally = &snapshot.tally;
-    let lost: u64 = snapshot.lost_writes.iter().map(|(_, lost)| lost).sum();
+    let lost: u64 = snapshot.lost_writes().iter().map(|(_, lost)| lost).sum();
     let failed = tally.refused + tally.timed_out;
     format!(
         "{} answered, {} of them stale; {} confirmed, {lost} of them lost; {} without an answer.",

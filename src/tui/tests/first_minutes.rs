@@ -36,7 +36,7 @@ fn a_story_begins_the_same_whatever_the_user_did_before() {
             assert_eq!(story.view.position, untouched.view.position, "{name} after {keys}");
             assert_eq!(story.events, untouched.events, "{name} after {keys}");
             assert!(!story.script.changed_by_user, "{name} after {keys}");
-            assert_eq!(story.branches.len(), branches, "{name} after {keys}: the user's run is kept");
+            assert_eq!(story.run.branches().len(), branches, "{name} after {keys}: the user's run is kept");
         }
     }
 }
@@ -49,7 +49,7 @@ fn a_story_begins_anew_after_a_write_at_its_beginning_but_keeps_changed_settings
     assert_eq!(stage.snapshot().notification.message, Some(StatusMessage::StoryRestarted));
     let mut stage = Stage::new(preset("favorite-color", 1));
     stage.keys("=n");
-    assert!(stage.snapshot().view.latency_percent > 100 && stage.snapshot().branches.is_empty());
+    assert!(stage.snapshot().view.latency_percent > 100 && stage.snapshot().run.branches().is_empty());
 }
 
 /// Ann writes, and Bob reads elsewhere at this level; then come these steps.

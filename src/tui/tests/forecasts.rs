@@ -24,7 +24,7 @@ fn the_metrics_show_what_was_measured_beside_what_was_to_be_expected() {
 
 #[test]
 fn turning_a_level_turns_the_prediction() {
-    let missed = |stage: &Stage| match &*stage.snapshot().forecast {
+    let missed = |stage: &Stage| match &*stage.snapshot().forecast() {
         Ok(forecast) => forecast.stale_at(crate::base::SimDuration::ZERO),
         Err(why) => panic!("{why}"),
     };

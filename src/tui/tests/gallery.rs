@@ -68,7 +68,7 @@ const PLATES: [Plate; 19] = [
     Plate {
         title: "Versions over time",
         preset: "favorite-color",
-        keys: "|||w|| |||H",
+        keys: "|||w|| |||H·",
         size: PROJECTOR,
         see: "Which value each replica showed, from when until when: blue, then green, 2 s later at the next one. \
               Stretches of `▯` are stale.",
@@ -76,7 +76,7 @@ const PLATES: [Plate; 19] = [
     Plate {
         title: "Fog of war",
         preset: "favorite-color",
-        keys: "w|| ||||1p2w|||1v",
+        keys: "w|| ||||1p2w|||1v·",
         size: PROJECTOR,
         see: "Only what the first replica can know, behind a partition that it cannot see: the others are what they last \
               said. `v` again: what the client can know; once more, and the fog lifts.",
@@ -209,7 +209,7 @@ fn spelled(keys: &str) -> String {
             _ => {}
         }
         match key {
-            '\0' => {}
+            '\0' | '·' => {}
             '⏎' => words.push("`Enter`".into()),
             '⎋' => words.push("`Esc`".into()),
             '⇥' => words.push("`Tab`".into()),

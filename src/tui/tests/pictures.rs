@@ -124,9 +124,9 @@ pub(super) fn states() -> Vec<State> {
         ("prompt", Stage::after(3, "Wgreen level=five⏎")),
         ("session", with(crowded(), "iwI⏎")),
         ("hints", with(hinting(), "3c1w|Wtea key=drink⏎|||")),
-        ("opinions", with(opinionated(), "3p1D||||||||⏎")),
+        ("opinions", with(opinionated(), "3p1D||||||||⏎·")),
         ("lagging", with(monitored(), "3p1w||||")),
-        ("split-brain", with(monitored(), "1pw||||||||2w|⏎")),
+        ("split-brain", with(monitored(), "1pw||||||||2w|⏎·")),
         ("knobs-primary", with(monitored(), "Kl")),
         ("knobs", Stage::after(3, "wKjll|")),
         ("space-time", Stage::after(3, "w|2r ||2pw1w|P||3r⇥")),
@@ -143,7 +143,7 @@ pub(super) fn states() -> Vec<State> {
         ("compare", Stage::after(3, "Vread level all⏎w|2r| ||")),
         ("compare-branch", Stage::after(3, "w|| ,,2w|Bbeside⏎")),
         ("compare-split", with(crowded(), "Vwrite level all⏎2pw4W千代田区の値⏎|||")),
-        ("fog", Stage::after(6, "2pw||1w3c|||1v")),
+        ("fog", Stage::after(6, "2pw||1w3c|||1v·")),
         ("fog-of-a-client", Stage::after(6, "2pw||1w3c|2r||1vv")),
         ("verdicts", Stage::after(3, "w|2rE")),
         ("verdicts-nothing-yet", Stage::after(3, "E")),
@@ -223,6 +223,10 @@ fn the_screen_looks_right() {
     let mut seen = BTreeSet::new();
     for (name, mut stage) in some(states(), 1) {
         for (width, height) in kept_sizes(name) {
+            // A wide picture shows the present instant, a narrow one the last event.
+            if *width >= 120 {
+                stage.frame();
+            }
             insta::assert_snapshot!(format!("{name}-{width}x{height}"), stage.picture(*width, *height));
         }
         seen.insert(shown(&stage));

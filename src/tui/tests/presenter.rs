@@ -115,7 +115,7 @@ fn its_dot_and_b_pause_and_all_other_keys_are_as_ever() {
     assert_eq!(stage.ui.options.big, Toggle::Off);
     stage.keys("2w");
     assert_eq!(stage.ui.selection.replica.index(), 1);
-    assert!(!stage.snapshot().command_log.is_empty());
+    assert!(!stage.snapshot().run.log().is_empty());
     stage.keys("W.b⏎");
     assert!(stage.snapshot().events.iter().any(|event| event.text.contains(".b")), "a line is typed as ever");
 }

@@ -92,7 +92,7 @@ impl Stage {
     }
 
     pub(crate) fn snapshot(&self) -> Arc<Snapshot> {
-        Arc::clone(&self.handle.snapshots.borrow())
+        Arc::new(self.ui.shown(&self.handle.snapshots.borrow()))
     }
 
     /// Lets the actor answer, in no time.
@@ -104,6 +104,9 @@ impl Stage {
         });
         let snapshot = self.snapshot();
         self.ui.on_snapshot(&snapshot);
+        if let Some(request) = self.ui.explanation_request(&snapshot) {
+            self.obey(vec![Effect::Request(request)]);
+        }
     }
 
     pub(crate) fn wait(&mut self, millis: u64) {
@@ -140,11 +143,12 @@ impl Stage {
         self.obey(effects);
     }
 
-    /// Presses characters; `⏎` is Enter, `⎋` Esc, `⇥` Tab, and a bar lets a second pass.
+    /// Presses characters; `⏎` is Enter, `⎋` Esc, `⇥` Tab. A bar lets a second pass, and `·` is a [`Self::frame`].
     pub(crate) fn keys(&mut self, keys: &str) {
         for character in keys.chars() {
             match character {
                 '|' => self.wait(1_000),
+                '·' => self.frame(),
                 '⏎' => self.code(KeyCode::Enter),
                 '⎋' => self.code(KeyCode::Esc),
                 '⇥' => self.code(KeyCode::Tab),
@@ -179,9 +183,7 @@ impl Stage {
         let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
         let snapshot = self.snapshot();
         draw(&mut self.ui, &snapshot, &mut buffer);
-        if self.run_errands() {
-            return self.buffer(width, height);
-        }
+        self.settle();
         buffer
     }
 
@@ -206,20 +208,13 @@ impl Stage {
         self.ui.theme = Theme::new(kind, depth);
     }
 
-    /// Asks the actor for what the last picture lacked; says whether it lacked anything.
-    fn run_errands(&mut self) -> bool {
-        let errands = self.ui.take_pending_requests();
-        let lacked = !errands.is_empty();
-        self.obey(errands);
-        lacked
-    }
-
     /// Draws through the terminal's own path; gives the bytes written.
     pub(crate) fn show(&mut self) -> usize {
         let snapshot = self.snapshot();
         let ui = &mut self.ui;
         let bytes = self.screen.draw(|buffer| draw(ui, &snapshot, buffer)).expect("memory");
-        if self.run_errands() { bytes + self.show() } else { bytes }
+        self.settle();
+        bytes
     }
 }
 

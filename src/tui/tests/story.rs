@@ -46,7 +46,7 @@ fn the_advice_leads_through_the_first_minute() {
             ("w", "g:"),
         ],
     );
-    assert_eq!(stage.snapshot().branches.len(), 1);
+    assert_eq!(stage.snapshot().run.branches().len(), 1);
     walk(&mut stage, &[("g||||||||||", "B:")]);
 }
 

@@ -50,7 +50,7 @@ fn the_projector_shows_the_bar_when_time_stands_and_keeps_its_cards_in_place() {
 #[test]
 fn keys_anomalies_branches_and_marks_stand_where_they_fell_and_a_click_goes_there() {
     let mut stage = Stage::after(3, "||w|2r |p||m ");
-    let wrong = stage.snapshot().markers.anomalies[0];
+    let wrong = stage.snapshot().run.known_anomalies().iter().next().expect("an anomaly").at.at;
     let shown = bar(&mut stage, 80, 24).expect("the clock stands");
     assert!(shown.contains('w') && shown.contains('⚑') && shown.contains('p'), "{shown}");
     let scale = stage.ui.frame.timebar.expect("a bar");
@@ -59,7 +59,7 @@ fn keys_anomalies_branches_and_marks_stand_where_they_fell_and_a_click_goes_ther
     assert!(stage.snapshot().is_in_past());
     stage.keys("m1w");
     let head = stage.snapshot().end.at;
-    assert_eq!((head, stage.snapshot().markers.fork_points.len()), (wrong, 1));
+    assert_eq!((head, stage.snapshot().fork_points().len()), (wrong, 1));
     let shown = bar(&mut stage, 80, 24).expect("the clock stands");
     assert!(!shown.contains('p'), "what was left behind is not on this line: {shown}");
     click(&mut stage, scale.area.right() - 1);
@@ -85,7 +85,7 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
     let mut stage = Stage::after(3, "w");
     stage.keys("2ggnewest ack⏎|||");
     assert_eq!(since(&stage), SimTime(SimDuration::secs(2).0), "{}", stage.status());
-    assert!(!stage.snapshot().is_running() && stage.snapshot().staleness[1].is_none());
+    assert!(!stage.snapshot().is_running() && stage.snapshot().convergence.staleness[1].is_none());
     assert!(stage.status().starts_with("reached: "), "{}", stage.status());
     // The partition kills what is sent against it.
     let stage = Stage::after(3, "wggmessage is dropped⏎p||||||||");
@@ -120,8 +120,8 @@ fn what_goes_wrong_without_a_key_stands_on_the_bar_as_it_happens() {
             stage.keys(" ");
         }
         let snapshot = stage.snapshot();
-        assert_eq!(snapshot.markers.anomalies.len() as u64, snapshot.anomaly_counts.1);
-        counts.push(snapshot.markers.anomalies.len());
+        assert_eq!(snapshot.run.known_anomalies().iter().count() as u64, snapshot.anomaly_counts().1);
+        counts.push(snapshot.run.known_anomalies().iter().count());
     }
     counts.dedup();
     assert!(counts.len() > 2, "{counts:?}");

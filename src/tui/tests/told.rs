@@ -1,10 +1,13 @@
 //! The picture is the story's: what a preset's script speaks of is what the screen shows.
 
+use std::sync::Arc;
+
 use ratatui::layout::Rect;
 
 use crate::{
     lab::{LessonPrompt, Snapshot},
     scenario::Scenario,
+    tui::registry::Action,
 };
 
 use super::{stage::Stage, truth::text_of};
@@ -167,7 +170,7 @@ fn after_a_step_back_the_story_tells_what_belongs_there() {
     let snapshot = stage.snapshot();
     assert_eq!((next(&stage), snapshot.view.position), (after, there));
     assert!(stage.text(80, 24).contains("Oslo has stored green"), "{}", stage.text(80, 24));
-    assert!(snapshot.branches.is_empty(), "it is the same story");
+    assert!(snapshot.run.branches().is_empty(), "it is the same story");
     tell_until(&mut stage, "What color do they see?");
 }
 
@@ -208,9 +211,9 @@ fn undoing_what_the_story_did_takes_the_story_back() {
     tell_until(&mut stage, "Oslo has stored green");
     let after = next(&stage);
     stage.keys("u");
-    assert_eq!((next(&stage), stage.snapshot().command_log.len()), (after - 2, 0));
+    assert_eq!((next(&stage), stage.snapshot().run.log().len()), (after - 2, 0));
     tell_until(&mut stage, "Oslo has stored green");
-    assert_eq!((next(&stage), stage.snapshot().command_log.len()), (after, 1));
+    assert_eq!((next(&stage), stage.snapshot().run.log().len()), (after, 1));
     // What people did themselves is no part of it.
     stage.keys("3pu");
     assert_eq!(next(&stage), after);
@@ -252,4 +255,20 @@ fn two_messages_on_one_link_are_both_seen_and_one_between_cards_above_each_other
     stage.frame();
     let text = stage.text(80, 24);
     assert!(text.contains("w1▸") && text.contains("w2▸"), "{text}");
+}
+
+#[test]
+fn the_user_chooses_the_key_without_the_actor_until_the_script_names_one() {
+    let mut stage = preset("split-brain");
+    tell_until(&mut stage, "both hold a confirmed ticket");
+    let before = stage.snapshot();
+    assert!(stage.ui.on_action(Action::NextKey, &before).is_empty());
+    stage.settle();
+    assert!(Arc::ptr_eq(&before.run, &stage.snapshot().run), "the same copy of the run answers");
+    assert_eq!(shown(&stage), "seat12b, bob at nyc");
+    assert_eq!(&*stage.ui.class.state().screen.key, "seat12b");
+    stage.keys("e");
+    assert_eq!(stage.snapshot().explained, Some((stage.ui.selection.replica, stage.snapshot().focus)));
+    tell_until(&mut stage, "Who sits in 12A?");
+    assert_eq!(shown(&stage), "seat12a, alice at ams", "also if the script names the same key as before");
 }

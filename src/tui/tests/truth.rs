@@ -95,7 +95,7 @@ fn what_is_said_to_come_next_comes_next() {
     stage.keys("|");
     assert_eq!(stage.snapshot().view.position.at, SimTime(SimDuration::secs(2).0));
     stage.keys("|");
-    assert!(stage.snapshot().staleness.iter().all(Option::is_none), "w2 came a second later");
+    assert!(stage.snapshot().convergence.staleness.iter().all(Option::is_none), "w2 came a second later");
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn a_view_without_the_cluster_names_who_is_stale_down_and_frozen_and_the_partiti
     let mut stage = Stage::after(6, "2c3z4p1w|||⇥⇥");
     let text = stage.text(80, 24);
     let snapshot = stage.snapshot();
-    let behind = snapshot.staleness.iter().filter(|stale| stale.is_some()).count();
+    let behind = snapshot.convergence.staleness.iter().filter(|stale| stale.is_some()).count();
     assert!(behind > 0);
     for words in ["down lon", "frozen nyc", "partition n4"] {
         assert!(text.contains(words), "{words}\n{text}");
@@ -160,7 +160,7 @@ fn no_message_is_drawn_beyond_the_partition_it_will_die_at() {
 #[test]
 fn the_hero_counts_lost_writes_and_those_who_disagree() {
     let mut stage = Stage::after(3, "2pw1w|||Pg||||||||||");
-    assert_eq!(stage.snapshot().lost_writes, [(KeyId(0), 1)]);
+    assert_eq!(stage.snapshot().lost_writes(), [(KeyId(0), 1)]);
     assert!(stage.text(80, 24).contains("1 write LOST"), "{}", stage.text(80, 24));
     let scenario = Scenario { keys: vec!["cart".into(), "likes".into()], ..favourite_colour(3) };
     let mut stage = Stage::new(scenario);

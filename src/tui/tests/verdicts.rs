@@ -20,15 +20,15 @@ fn not_her_own() -> Stage {
 #[test]
 fn an_anomaly_that_is_ahead_is_known_after_going_back_and_gone_with_its_future() {
     let mut stage = not_her_own();
-    let broken = stage.snapshot().anomaly_counts.0;
+    let broken = stage.snapshot().anomaly_counts().0;
     assert!(broken >= 1);
     stage.act(KeymapLayer::Main, Action::ToStart);
-    assert_eq!(stage.snapshot().anomaly_counts, (0, broken));
+    assert_eq!(stage.snapshot().anomaly_counts(), (0, broken));
     // Another future begins here: nothing has gone wrong in it.
     stage.keys("w");
-    assert_eq!(stage.snapshot().anomaly_counts, (0, 0));
+    assert_eq!(stage.snapshot().anomaly_counts(), (0, 0));
     stage.keys("B⏎");
-    assert_eq!(stage.snapshot().anomaly_counts, (broken, broken), "the old future has it still");
+    assert_eq!(stage.snapshot().anomaly_counts(), (broken, broken), "the old future has it still");
 }
 
 #[test]
@@ -95,6 +95,6 @@ fn g_pressed_again_offers_what_to_run_until() {
     let snapshot = stage.snapshot();
     assert!(!snapshot.is_running() && snapshot.breakpoint.is_none());
     assert!(stage.status().contains("read your writes broken"), "{}", stage.status());
-    let last = snapshot.anomalies.last().expect("one");
+    let last = snapshot.run.known_anomalies().iter().next_back().expect("one");
     assert_eq!(last.at, snapshot.view.position, "the clock stands right after it");
 }

@@ -56,7 +56,7 @@ impl FogMode {
             Action::Filter => "the operations of others",
             _ => return None,
         };
-        snapshot.fog.as_ref().is_none_or(|fog| fog.known.is_ok()).then(|| Refusal::HiddenByFog {
+        observer.knowledge(&snapshot.run, snapshot.focus).is_ok().then(|| Refusal::HiddenByFog {
             hidden,
             observer: observer_name(observer, snapshot).into(),
             next: self.next_hint(selection, snapshot),

@@ -2,14 +2,10 @@
 
 use ratatui::layout::{Position, Rect, Size};
 
-use crate::{
-    base::SimDuration,
-    lab::{LaboratoryRequest, Observer},
-    tui::{
-        registry::Action,
-        timebar::TimeScale,
-        views::{LaneLayout, View},
-    },
+use crate::tui::{
+    registry::Action,
+    timebar::TimeScale,
+    views::{LaneLayout, View},
 };
 
 use super::ClusterLayout;
@@ -29,32 +25,6 @@ pub(crate) struct LastFrame {
     pub(crate) timebar: Option<TimeScale>,
     /// The lines of the explanation that did not fit.
     pub(crate) hidden_explanation_lines: usize,
-    pub(crate) needs: SnapshotNeeds,
-}
-
-/// Data that the actor adds to a snapshot only if a picture needs it.
-#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct SnapshotNeeds {
-    /// The time span of the chart.
-    pub(crate) chart: Option<SimDuration>,
-    /// The number of operations, the newest first, with the outcome of their writes.
-    pub(crate) write_outcomes: usize,
-    pub(crate) fog: Option<Observer>,
-}
-
-impl SnapshotNeeds {
-    /// Requests for the needs that differ from `before`.
-    pub(crate) fn requests_since(self, before: Self) -> impl Iterator<Item = LaboratoryRequest> {
-        let chart = LaboratoryRequest::Chart(self.chart);
-        let write_outcomes = LaboratoryRequest::WriteOutcomes(self.write_outcomes);
-        [
-            (self.chart != before.chart).then_some(chart),
-            (self.write_outcomes != before.write_outcomes).then_some(write_outcomes),
-            (self.fog != before.fog).then_some(LaboratoryRequest::Fog(self.fog)),
-        ]
-        .into_iter()
-        .flatten()
-    }
 }
 
 impl LastFrame {

@@ -3,7 +3,7 @@
 use crate::{
     check::pluralize,
     classroom::course::lesson_name,
-    lab::{BranchView, Snapshot},
+    lab::{Branch, Snapshot},
     scenario::{
         Scenario, builtin_presets,
         terms::{GlossaryTerm, TERMS},
@@ -53,13 +53,14 @@ pub(crate) fn replica_entries(snapshot: &Snapshot, except: usize) -> Vec<ListEnt
 }
 
 pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
-    let entry = |(index, branch): (usize, &BranchView)| {
-        let commands = pluralize(branch.commands as u64, "command");
-        let (fork, end, last) = (branch.fork_point.at, branch.end.at, &branch.last);
+    let entry = |(index, branch): (usize, &Branch)| {
+        let commands = pluralize(branch.log.len() as u64, "command");
+        let (fork, end) = (branch.fork_point.at, branch.end.at);
+        let last = branch.log.last().map_or("no command", |logged| logged.command.name());
         let text = format!("parted at {fork}, went on to {end}: {commands}, the last a {last}");
         ListEntry::numbered(index, text)
     };
-    snapshot.branches.iter().enumerate().map(entry).collect()
+    snapshot.run.branches().iter().enumerate().map(entry).collect()
 }
 
 /// The lessons of the course with what each one teaches to predict, then all other presets.

@@ -1,8 +1,8 @@
-//! The replica and the client that keys act on.
+//! The replica, the client and the key that keys act on.
 
 use crate::{
     action::{ClientOperation, KeyOperation},
-    base::{ClientId, NodeId},
+    base::{ClientId, KeyId, NodeId},
     lab::Snapshot,
 };
 
@@ -23,11 +23,24 @@ pub(crate) struct Selection {
     pub(crate) target: RequestTarget,
     /// The replica for which `client` was chosen last. A newly selected replica brings its own client.
     client_chosen_for: Option<NodeId>,
+    /// The key that the user chose, with [`Snapshot::focus_changes`] of that moment.
+    chosen_key: Option<(KeyId, u64)>,
 }
 
 impl Selection {
     pub(crate) fn replica_name<'a>(&self, snapshot: &'a Snapshot) -> &'a str {
         snapshot.replica_name(self.replica)
+    }
+
+    /// The key that the user chose, unless the script has named one since.
+    pub(crate) fn key(&self, snapshot: &Snapshot) -> KeyId {
+        self.chosen_key
+            .filter(|(_, changes)| *changes == snapshot.focus_changes)
+            .map_or(snapshot.focus, |(key, _)| key)
+    }
+
+    pub(crate) fn choose_key(&mut self, key: KeyId, snapshot: &Snapshot) {
+        self.chosen_key = Some((key, snapshot.focus_changes));
     }
 
     /// An operation of the selected client on the focused key.

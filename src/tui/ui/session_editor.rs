@@ -37,9 +37,9 @@ pub(crate) fn session_entries(selection: &Selection, glyphs: &Glyphs, snapshot: 
             SessionSetting::Guarantee(guarantee) => {
                 let mark = if policy.promises(guarantee) { "[x]" } else { "[ ]" };
                 let name = guarantee.name().replace('_', " ");
-                let tallies = snapshot.badges.get(selection.client.index()).into_iter().flatten();
-                let result = tallies.into_iter().find(|tally| tally.guarantee == guarantee);
-                let result = describe_tally(result, glyphs);
+                let tallies = snapshot.run.ledger().guarantee_tallies(selection.client);
+                let result =
+                    describe_tally(tallies.iter().find(|tally| tally.guarantee == guarantee), glyphs);
                 // The result first: a narrow list cuts off the end.
                 (mark, format!("{name}: {result}; {}", describe(GUARANTEES, guarantee)))
             }
@@ -164,11 +164,8 @@ fn describe_tally(tally: Option<&GuaranteeTally>, glyphs: &Glyphs) -> String {
 
 /// The guarantees of a client in one line: `RYW ✗ broken ×2  MR ✓ 4  MW ?  [WFR ✓ 1]`. Its policy promises those in brackets.
 pub(crate) fn badges(client: ClientId, glyphs: &Glyphs, snapshot: &Snapshot) -> String {
-    let (Some(tallies), Some(view)) =
-        (snapshot.badges.get(client.index()), snapshot.view.clients.get(client.index()))
-    else {
-        return String::new();
-    };
+    let Some(view) = snapshot.view.clients.get(client.index()) else { return String::new() };
+    let tallies = snapshot.run.ledger().guarantee_tallies(client);
     let (held, broken) = glyphs.check_marks;
     let badge = |tally: &GuaranteeTally| {
         let result = match tally {

@@ -8,14 +8,17 @@ use crate::{
 
 use super::{ListChoice, ListEntry, anomaly_stop_entries};
 
+const MAX_ANOMALIES: usize = 40;
+
 pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut entries = vec![ListEntry::heading("Verdicts up to now")];
     let verdicts = snapshot.verdicts.iter().enumerate();
     entries.extend(verdicts.map(|(index, verdict)| verdict_entry(index, verdict, glyphs, snapshot)));
-    if !snapshot.anomalies.is_empty() {
+    let anomalies = snapshot.run.known_anomalies();
+    if anomalies.count() > 0 {
         entries.push(ListEntry::heading("Anomalies of this line, the newest first"));
     }
-    entries.extend(snapshot.anomalies.iter().rev().map(|anomaly| {
+    entries.extend(anomalies.iter().rev().take(MAX_ANOMALIES).map(|anomaly| {
         let ahead = if anomaly.at.step > snapshot.view.position.step { " (ahead)" } else { "" };
         let evidence = join_evidence(anomaly.evidence.iter().rev());
         ListEntry::new(

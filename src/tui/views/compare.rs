@@ -14,12 +14,12 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::{
     action::{Command, SettingChange},
-    base::SimDuration,
+    base::{LazyValue, SimDuration},
     check::pluralize,
     lab::{CompareWith, Comparison, ComparisonKind, LaboratoryRequest, Snapshot},
     scenario::{PresetChange, Scenario},
     sentences::setting_text,
-    sim::OperationOutcome,
+    sim::{ClusterView, OperationOutcome},
     terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, Span, bold, cells},
     tui::{
         cluster,
@@ -142,7 +142,7 @@ fn statistics(snapshot: &Snapshot) -> Vec<(&'static str, String)> {
         took.sort();
         describe_quantiles(&took)
     };
-    let mut times = snapshot.recent_times_to_consistency.clone();
+    let mut times = snapshot.run.ledger().times_to_consistency().collect::<Vec<_>>();
     times.sort();
     let of = |part: u64, all: u64| format!("{part} of {all}{}", percent(part, all));
     vec![
@@ -151,7 +151,7 @@ fn statistics(snapshot: &Snapshot) -> Vec<(&'static str, String)> {
         ("reads took", took(true)),
         ("writes took", took(false)),
         ("everywhere in", describe_quantiles(&times)),
-        ("lost writes", snapshot.lost_writes.iter().map(|(_, lost)| lost).sum::<u64>().to_string()),
+        ("lost writes", snapshot.lost_writes().iter().map(|(_, lost)| lost).sum::<u64>().to_string()),
         ("messages", tally.sent.to_string()),
     ]
 }
@@ -235,7 +235,7 @@ impl Ui {
                 entries.push(ListEntry::heading("The same seed and commands, from the beginning, with"));
                 entries.extend(cluster_wide_candidates(snapshot));
                 entries.extend(knob_candidates(snapshot));
-                if !snapshot.branches.is_empty() {
+                if !snapshot.run.branches().is_empty() {
                     entries.push(ListEntry::heading("An abandoned future"));
                     entries.extend(branch_candidates(snapshot));
                 }
@@ -329,11 +329,13 @@ fn knob_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
 /// The new value of a knob that changes only a part of a setting. The description of the whole setting would not show it.
 fn partial_value(knob: Knob, setting: &SettingChange, snapshot: &Snapshot) -> Option<String> {
     // The names of such knobs are indented.
-    let mut changed = knob.name().starts_with(' ').then(|| snapshot.clone())?;
+    let mut view = knob.name().starts_with(' ').then(|| ClusterView::clone(&snapshot.view))?;
     match setting {
-        SettingChange::AntiEntropy(next) => changed.view.settings.anti_entropy = *next,
-        SettingChange::Hints(_) => changed.view.settings.protocol.apply_setting(setting),
+        SettingChange::AntiEntropy(next) => view.settings.anti_entropy = *next,
+        SettingChange::Hints(_) => view.settings.protocol.apply_setting(setting),
         _ => return None,
     }
+    let mut changed = snapshot.clone();
+    changed.view = LazyValue::new(move || view.clone());
     Some(knob.state(&changed).ok()?.value)
 }

@@ -51,7 +51,7 @@ fn draw(paint: &mut Painter<'_>, area: Rect, snapshot: &Snapshot) {
 /// How long recent writes took until every replica had them.
 fn draw_consistency_times(paint: &mut Painter<'_>, area: Rect, snapshot: &Snapshot) {
     let area = Rect { x: area.x + area.width.min(1), width: area.width.saturating_sub(2), ..area };
-    let mut times = snapshot.recent_times_to_consistency.clone();
+    let mut times = snapshot.run.ledger().times_to_consistency().collect::<Vec<_>>();
     times.sort();
     if times.is_empty() {
         paint.text(area, 0, "time to consistency", ColourRole::Title);
@@ -124,7 +124,7 @@ fn draw_staleness_by_age(paint: &mut Painter<'_>, area: Rect, snapshot: &Snapsho
     paint.text(area, 0, title, ColourRole::Title);
     let rows = age_buckets(snapshot, usize::from(area.height.saturating_sub(2)));
     let line = paint.glyphs.line.1;
-    let note = match (&*snapshot.forecast, rows.is_empty()) {
+    let note = match (&*snapshot.forecast(), rows.is_empty()) {
         (Err(_), true) => "nothing written has been read yet".to_owned(),
         (Err(why), false) => format!("no prediction: {why}"),
         (Ok(_), _) => format!("{} measured  {line} predicted (PBS)", paint.glyphs.block),
@@ -136,7 +136,7 @@ fn draw_staleness_by_age(paint: &mut Painter<'_>, area: Rect, snapshot: &Snapsho
         all => format!("{} of {all}", age.reads.stale),
     };
     let tail = rows.iter().map(|age| stale_text(age).width()).max().unwrap_or(0);
-    let forecast = if snapshot.forecast.is_ok() { 8 } else { 0 };
+    let forecast = if snapshot.forecast().is_ok() { 8 } else { 0 };
     let room = usize::from(area.width).saturating_sub(label + tail + forecast + 3);
     for (row, age) in (2..area.height).zip(&rows) {
         let bar_length =
@@ -167,10 +167,9 @@ fn share_of(reads: &Reads) -> u64 {
 /// At most `limit` buckets, up to the last one with reads or predicted stale reads. A bucket without reads is merged with the
 /// next one if both have the same prediction. If there are still too many, the youngest are merged.
 fn age_buckets(snapshot: &Snapshot, limit: usize) -> Vec<AgeBucket> {
-    let measured = snapshot.meters.staleness_by_age();
-    let of = |from: SimDuration, upper: SimDuration| {
-        snapshot.forecast.as_ref().as_ref().ok().map(|it| it.stale_between(from, upper))
-    };
+    let measured = snapshot.run.meters().staleness_by_age();
+    let forecast = snapshot.forecast();
+    let of = |from, upper| (*forecast).as_ref().ok().map(|it| it.stale_between(from, upper));
     let mut all: Vec<AgeBucket> = Meters::ages()
         .map(|(from, upper)| {
             let reads = measured.iter().find(|(of, ..)| *of == from).map(|(.., reads)| *reads);
@@ -180,7 +179,7 @@ fn age_buckets(snapshot: &Snapshot, limit: usize) -> Vec<AgeBucket> {
     let tells = |age: &AgeBucket| age.reads.all > 0 || age.predicted.is_some_and(|share| share > 0);
     let last = all.iter().rposition(tells).map_or(0, |last| last + 1);
     // One more bucket shows that no stale reads follow.
-    all.truncate(if snapshot.forecast.is_ok() { last + 1 } else { last });
+    all.truncate(if forecast.is_ok() { last + 1 } else { last });
     let joined = |a: &AgeBucket, b: &AgeBucket| {
         let reads = Reads { all: a.reads.all + b.reads.all, stale: a.reads.stale + b.reads.stale };
         AgeBucket { from: a.from, upper: b.upper, reads, predicted: of(a.from, b.upper) }
@@ -203,7 +202,7 @@ fn age_buckets(snapshot: &Snapshot, limit: usize) -> Vec<AgeBucket> {
 
 /// The rows below the histograms: sparklines of the run so far, then totals.
 fn over_time(paint: &Painter<'_>, width: u16, snapshot: &Snapshot) -> Vec<Line<'static>> {
-    let buckets = snapshot.meters.over_time();
+    let buckets = snapshot.run.meters().over_time();
     let room = usize::from(width).saturating_sub(12 + 42).clamp(8, 120);
     let peak = |of: fn(&Bucket) -> u64| buckets.iter().map(of).max().unwrap_or(0);
     let level = |of: fn(&Bucket) -> u64| {
@@ -231,7 +230,7 @@ fn over_time(paint: &Painter<'_>, width: u16, snapshot: &Snapshot) -> Vec<Line<'
     let axis = format!("0s {axis} now  no bytes: messages have no size here");
     let dropped = format!("lost {lost}  at a partition {partition}  at a replica that was down {down}");
     // The assumptions of the forecast, or why there is none.
-    let forecast = match &*snapshot.forecast {
+    let forecast = match &*snapshot.forecast() {
         Ok(_) => "delays, levels as set; any coordinator; no loss, fault, repair".to_owned(),
         Err(why) => format!("none: {why}"),
     };
@@ -253,11 +252,11 @@ pub(super) fn percent(part: u64, all: u64) -> String {
 
 fn messages_line(paint: &Painter<'_>, snapshot: &Snapshot) -> Line<'static> {
     let mut spans = vec![paint.span(format!(" {:<NAME_WIDTH$}", "messages"), ColourRole::Dim)];
-    for (kind, count) in snapshot.meters.messages() {
+    for (kind, count) in snapshot.run.meters().messages() {
         spans.push(paint.span(format!(" {}", kind.name()), ColourRole::Dim));
         spans.push(paint.span(format!(" {count} "), ColourRole::Text));
     }
-    if snapshot.meters.messages().is_empty() {
+    if snapshot.run.meters().messages().is_empty() {
         spans.push(paint.span(" none yet", ColourRole::Dim));
     }
     Line::from(spans)

@@ -3,7 +3,7 @@
 mod state;
 
 use crate::{
-    lab::{LaboratoryRequest, MAX_WRITE_OUTCOMES, Snapshot},
+    lab::{LaboratoryRequest, Snapshot},
     terminal::paint::{Painter, Position, Rect, cells, join},
     tui::{
         operations::{self, FILTER_BATCH, RowAreas, RowSource as _},
@@ -18,10 +18,7 @@ pub(crate) use state::{ExplanationPanel, OperationRows, OperationsViewState};
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
     dock: Dock::Across,
     heading: Some(|ui, snapshot, _| title(ui, snapshot)),
-    draw: |paint, area, ui, snapshot| {
-        ui.frame.needs.write_outcomes = MAX_WRITE_OUTCOMES;
-        ui.views.operations.rows = draw(paint, area, ui, snapshot);
-    },
+    draw: |paint, area, ui, snapshot| ui.views.operations.rows = draw(paint, area, ui, snapshot),
     on_action: Ui::on_table_action,
     on_click: Ui::click_operation,
     on_scroll: |ui, by, snapshot| {
@@ -182,11 +179,10 @@ impl Ui {
 
     /// Goes to the end of the selected operation and explains its replica there.
     fn explain_operation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let mut effects = self.go_to_operation(snapshot);
+        let effects = self.go_to_operation(snapshot);
         if !effects.is_empty() {
             self.view = View::Cluster;
             self.side_panel = SidePanel::Explanation;
-            effects.push(Effect::Request(LaboratoryRequest::Explain(Some(self.selection.replica))));
         }
         effects
     }

@@ -13,7 +13,7 @@ pub(super) mod lanes;
 mod lines;
 
 use crate::{
-    base::{NodeId, SimDuration, SimTime},
+    base::SimTime,
     lab::{
         LaboratoryRequest, Snapshot,
         chart::{CausalCone, CausalRelation, DiagramEvent},
@@ -33,10 +33,7 @@ pub(crate) use lanes::{DiagramContext, time_span};
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
     dock: Dock::Below,
     heading: Some(|ui, snapshot, (_, keys)| ui.title_with_keys(&title(ui, snapshot), keys)),
-    draw: |paint, area, ui, snapshot| {
-        ui.frame.needs.chart = Some(time_span(ui, snapshot));
-        ui.frame.lanes = draw(paint, area, ui, snapshot);
-    },
+    draw: |paint, area, ui, snapshot| ui.frame.lanes = draw(paint, area, ui, snapshot),
     on_action: |ui, action, snapshot| match action {
         Action::Left | Action::Right | Action::Up | Action::Down => Some(ui.scrub(action, snapshot)),
         Action::Inspect => Some(ui.toggle_causal_highlight()),
@@ -55,10 +52,7 @@ fn title(ui: &Ui, snapshot: &Snapshot) -> String {
 
 /// Returns the layout, if there was room.
 fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> Option<LaneLayout> {
-    let Some(chart) = snapshot.chart.as_deref() else {
-        paint.text(area, 0, " drawing …", ColourRole::Dim);
-        return None;
-    };
+    let chart = &*snapshot.diagram(time_span(ui, snapshot));
     let clients = chart.calls.iter().map(|call| call.client).collect();
     // Room for lines between the lanes matters more than a legend below them.
     let with_footer = |footer: u16| {
@@ -140,11 +134,8 @@ impl Ui {
     pub(crate) fn scrub(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
         let count = snapshot.view.replicas.len();
         let now = snapshot.view.position.at;
-        let step = match (&self.frame.lanes, &snapshot.chart) {
-            (Some(layout), _) => layout.time_per_column(),
-            // The diagram arrives a moment after the view opens. Until then a key moves about as far.
-            (None, None) => SimDuration(time_span(self, snapshot).0 / 50),
-            (None, Some(_)) => return self.refuse_action("there is no room here for a space-time diagram"),
+        let Some(step) = self.frame.lanes.as_ref().map(LaneLayout::time_per_column) else {
+            return self.refuse_action("there is no room here for a space-time diagram");
         };
         match action {
             Action::Left => vec![seek(SimTime(now.0.saturating_sub(step.0)))],
@@ -167,9 +158,10 @@ impl Ui {
     pub(crate) fn click_diagram(&mut self, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
         let layout = self.frame.lanes.as_ref().filter(|layout| layout.area.contains(at))?;
         let (time, node) = (layout.time_at(at), layout.node_at(at));
-        let mut effects = node.map_or_else(Vec::new, |node: NodeId| self.select_replica(node.index()));
-        effects.extend(time.filter(|time| *time <= snapshot.end.at).map(seek));
-        Some(effects)
+        if let Some(node) = node {
+            self.select_replica(node.index());
+        }
+        Some(time.filter(|time| *time <= snapshot.end.at).map(seek).into_iter().collect())
     }
 
     pub(crate) fn zoom(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {

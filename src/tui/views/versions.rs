@@ -33,16 +33,13 @@ pub(super) const VIEW: ViewDefinition = ViewDefinition {
         let key = snapshot.key_name(snapshot.focus);
         ui.title_with_keys(&format!("versions of {key}, {} across", versions_time_span(ui, snapshot)), keys)
     }),
-    draw: |paint, area, ui, snapshot| {
-        ui.frame.needs.chart = Some(versions_time_span(ui, snapshot));
-        ui.frame.lanes = draw(paint, area, ui, snapshot);
-    },
+    draw: |paint, area, ui, snapshot| ui.frame.lanes = draw(paint, area, ui, snapshot),
     on_action: |ui, action, snapshot| match action {
         Action::Left | Action::Right | Action::Up | Action::Down => Some(ui.scrub(action, snapshot)),
         _ => None,
     },
     on_click: Ui::click_diagram,
-    copy: |_, snapshot| Some(("what each replica showed, and when".into(), describe_versions(snapshot)?)),
+    copy: |ui, snapshot| Some(("what each replica showed, and when".into(), describe_versions(ui, snapshot))),
     ..ViewDefinition::DEFAULT
 };
 
@@ -55,10 +52,7 @@ fn versions_time_span(ui: &Ui, snapshot: &Snapshot) -> SimDuration {
 const ROWS_PER_LANE: u16 = 2;
 
 fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> Option<LaneLayout> {
-    let Some(chart) = snapshot.chart.as_deref() else {
-        paint.text(area, 0, " drawing …", ColourRole::Dim);
-        return None;
-    };
+    let chart = &*snapshot.diagram(versions_time_span(ui, snapshot));
     let body = Rect { height: area.height.saturating_sub(2), ..area };
     let none = LaneOptions { clients: &BTreeSet::new(), max_gap: ROWS_PER_LANE };
     let layout = LaneLayout::new(body, (ui.selection.replica, ui.selection.client, snapshot), chart, none)?;
@@ -228,14 +222,13 @@ fn draw_other_keys(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>, body: Rect
 }
 
 /// `ams: blue from 0.00s, stale from 1.00s; green from 3.00s`, a line for each replica.
-fn describe_versions(snapshot: &Snapshot) -> Option<String> {
+fn describe_versions(ui: &Ui, snapshot: &Snapshot) -> String {
     let period = |holding: &VisibleValue| {
         let stale = holding.stale_since.map_or_else(String::new, |since| format!(", stale from {since}"));
         format!("{} from {}{stale}", name(holding), holding.from)
     };
-    let lanes = snapshot.chart.as_deref()?.visible_values.iter().zip(&snapshot.view.replicas);
-    Some(join(
-        lanes.map(|(lane, replica)| format!("{}: {}", replica.name, join(lane.iter().map(period), "; "))),
-        "\n",
-    ))
+    let chart = snapshot.diagram(versions_time_span(ui, snapshot));
+    let lanes = chart.visible_values.iter().zip(&snapshot.view.replicas);
+    let line = |lane: &[VisibleValue]| join(lane.iter().map(period), "; ");
+    join(lanes.map(|(lane, replica)| format!("{}: {}", replica.name, line(lane))), "\n")
 }

@@ -41,7 +41,8 @@ pub(super) fn version(ctx: CardContext<'_>) -> String {
 
 /// `w3 unconfirmed`: the replica holds this write although the client got an error.
 pub(super) fn unconfirmed(ctx: CardContext<'_>) -> Option<String> {
-    let version = ctx.versions().iter().find(|version| ctx.snapshot.unconfirmed.contains(&version.id))?;
+    let version =
+        ctx.versions().iter().find(|version| ctx.snapshot.convergence.unconfirmed.contains(&version.id))?;
     Some(format!("{} unconfirmed", version.id))
 }
 

@@ -1,0 +1,121 @@
+//! What one snapshot of a timeline passes on to the next: event lines, copies of the run, and expensive answers.
+
+use std::sync::{Arc, Mutex};
+
+use super::{Timeline, chart::DiagramCache, events::EventLineCache, freshness::ForecastCache};
+
+#[derive(Debug, Default)]
+pub(super) struct SnapshotCache {
+    pub(super) events: EventLineCache,
+    pub(super) answers: Arc<Mutex<AnswerCache>>,
+    /// The last published copies, oldest first.
+    copies: Vec<Arc<Timeline>>,
+}
+
+/// Answers that stay valid for many snapshots. Readers of snapshots compute them; the laboratory never takes the lock.
+#[derive(Debug, Default)]
+pub(super) struct AnswerCache {
+    pub(super) forecasts: ForecastCache,
+    pub(super) diagrams: DiagramCache,
+}
+
+/// One copy is published, a reader still has the one before it, and the third is free.
+const MAX_COPIES: usize = 3;
+
+impl SnapshotCache {
+    /// Must be called unless time only went forward: event lines assume an unchanged past.
+    pub(super) fn forget_past(&mut self) {
+        self.events = EventLineCache::default();
+    }
+
+    /// Copies the timeline, if possible into a copy that no snapshot has any more.
+    pub(super) fn copy_of(&mut self, timeline: &Timeline) -> Arc<Timeline> {
+        let free = self.copies.iter().position(|copy| Arc::strong_count(copy) == 1);
+        let given_up = free.or((self.copies.len() == MAX_COPIES).then_some(0));
+        let earlier = given_up.and_then(|index| Arc::into_inner(self.copies.remove(index)));
+        let copy = Arc::new(timeline.copy(earlier));
+        self.copies.push(Arc::clone(&copy));
+        copy
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        action::{CausalContext, ClientOperation, Command, KeyOperation},
+        base::{ClientId, KeyId, NodeId, Seed, SimDuration, SimTime},
+        data::Value,
+        lab::{CommandSource, Snapshot},
+        scenario::Scenario,
+    };
+
+    fn write(timeline: &mut Timeline, value: &str) {
+        let ask = ClientOperation {
+            client: ClientId(0),
+            node: Some(NodeId(0)),
+            key: KeyId(0),
+            action: KeyOperation::Write {
+                value: Value::text(value),
+                context: CausalContext::Last,
+                stamp: None,
+            },
+            level: None,
+            wait: None,
+        };
+        timeline.apply(Command::Submit(ask), CommandSource::Key("w".into())).expect("a free client");
+    }
+
+    fn seconds(count: u64) -> SimTime {
+        SimTime(SimDuration::secs(count).0)
+    }
+
+    #[test]
+    fn commands_ahead_stay_and_a_branch_parts_where_its_first_other_command_falls() {
+        let mut timeline = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
+        let mut cache = SnapshotCache::default();
+        for second in [10, 20, 30] {
+            timeline.advance_to(seconds(second));
+            write(&mut timeline, "green");
+        }
+        let mut bar = |timeline: &Timeline| {
+            let snapshot = Snapshot::of(timeline, KeyId(0), &mut cache);
+            let times = snapshot.run.log().iter().map(|logged| logged.at.at.0 / 1_000_000_000);
+            (times.collect::<Vec<_>>(), snapshot.fork_points())
+        };
+        timeline.seek_time(seconds(15));
+        assert_eq!(bar(&timeline), (vec![10, 20, 30], vec![]));
+        write(&mut timeline, "red");
+        assert_eq!(bar(&timeline), (vec![10, 15], vec![seconds(15)]));
+        timeline.switch(0).expect("a branch");
+        assert_eq!(bar(&timeline), (vec![10, 20, 30], vec![seconds(15)]));
+    }
+
+    #[test]
+    fn a_reused_copy_equals_the_timeline_and_a_copy_in_use_never_changes() {
+        let mut timeline = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
+        let mut cache = SnapshotCache::default();
+        let contents = |run: &Timeline| {
+            let (facts, branches) = (run.journal().facts().collect::<Vec<_>>(), run.branches());
+            format!("{:?}", (run.position(), run.end(), run.log(), run.can_redo(), branches, facts))
+        };
+        let mut in_use = Vec::new();
+        for round in 0..60 {
+            let now = timeline.position().at;
+            match round % 10 {
+                3 | 8 => timeline.seek_time(SimTime(now.0 / 2)),
+                4 => timeline.seek(timeline.end()),
+                6 => drop(timeline.undo()),
+                _ => (1..=40).for_each(|second| {
+                    timeline.advance_to(now + SimDuration::secs(second));
+                    write(&mut timeline, "green");
+                }),
+            }
+            let (copy, expected) = (cache.copy_of(&timeline), contents(&timeline));
+            assert!(contents(&copy) == expected, "round {round}");
+            in_use.extend((round % 7 < 2).then_some((copy, expected)));
+        }
+        assert!(in_use.iter().all(|(copy, expected)| contents(copy) == *expected));
+        assert!(cache.copies.len() <= MAX_COPIES);
+    }
+}

@@ -1,0 +1,29 @@
+//! A copy of a timeline for other threads. It shares the keyframes and the full pages of the journal.
+
+use super::command_log::Timeline;
+
+impl Timeline {
+    /// `earlier` is a copy of this timeline that nobody needs any more. With it, only the new commands are cloned.
+    #[must_use]
+    pub fn copy(&self, earlier: Option<Self>) -> Self {
+        let is_same_line = |it: &Self| {
+            let shared = self.log.get(..it.log.len());
+            it.generation == self.generation && shared.is_some_and(|log| log.last() == it.log.last())
+        };
+        let (mut log, branches) = match earlier.filter(is_same_line) {
+            Some(earlier) => (earlier.log, earlier.branches),
+            None => (Vec::new(), self.branches.clone()),
+        };
+        log.extend_from_slice(&self.log[log.len()..]);
+        Self {
+            live: self.live.clone(),
+            log,
+            keyframes: self.keyframes.clone(),
+            journal: self.journal.clone(),
+            undone: self.undone.clone(),
+            branches,
+            anomalies_at_end: self.anomalies_at_end.clone(),
+            ..*self
+        }
+    }
+}
