@@ -40,7 +40,7 @@ impl ConsoleOutput {
     pub(super) fn write_output(&mut self, text: &str, file: Option<&Path>) -> CliResult {
         match file {
             Some(path) => {
-                write_whole_file(path, text, WriteMode::Replace).map_err(|why| file_error(path, &why))?
+                write_whole_file(path, text, WriteMode::Replace).map_err(|why| file_error(path, &why))?;
             }
             None => self.print(text),
         }

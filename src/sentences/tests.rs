@@ -119,7 +119,7 @@ fn answered(act: KeyOperation, staleness: Option<Staleness>) -> FinishedOperatio
         client: ALICE,
         node: AMS,
         key: X,
-        act: Arc::new(act),
+        act: act.into(),
         at,
         answered,
         staleness,

@@ -118,7 +118,7 @@ impl TimingWheel {
 
     #[inline]
     fn first(&self) -> QueueKey {
-        let now = (self.tick % TICKS as u64) as u32;
+        let now = u32::try_from(self.tick % TICKS as u64).unwrap_or(0);
         self.heads[(now + self.filled.rotate_right(now).trailing_zeros()) as usize % TICKS]
     }
 

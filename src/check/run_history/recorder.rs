@@ -66,7 +66,7 @@ impl Recorder {
             }
             EventKind::Asked { .. } => self.asked(fact),
             EventKind::Accepted { op, node, version } => {
-                self.accepted(*op, *node, version, fact.at, simulation)
+                self.accepted(*op, *node, version, fact.at, simulation);
             }
             EventKind::Answered { op, outcome } => self.answered(*op, outcome, fact.at, simulation, ledger),
             _ => self.observe_rare(fact, simulation),

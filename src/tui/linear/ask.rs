@@ -171,7 +171,7 @@ impl Repl {
         if [" holds ", " lacks "].iter().any(|verb| condition.contains(verb)) {
             return match parse_condition(condition, snapshot) {
                 Ok(condition) => {
-                    self.handle_request(LaboratoryRequest::RunUntil(condition, snapshot.focus), say)
+                    self.handle_request(LaboratoryRequest::RunUntil(condition, snapshot.focus), say);
                 }
                 Err(why) => say(&why),
             };
