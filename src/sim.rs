@@ -13,6 +13,8 @@
 
 mod client;
 mod clients;
+mod command_check;
+mod command_error;
 mod commands;
 mod connections;
 mod convergence;
@@ -32,13 +34,14 @@ mod routing;
 mod shortcuts;
 mod simulation;
 mod view;
+mod workload;
 
 pub use crate::action::NodeStatus;
 pub use crate::protocol::{
     OperationOutcome,
     primary::quiescence::{MemberView, RegionView, UpstreamView},
 };
-pub use commands::CommandError;
+pub use command_error::CommandError;
 pub use convergence::ConvergenceBlocker;
 pub use fact::{DropReason, EventKind, Fact};
 pub(crate) use message::NetworkMessage;

@@ -1,16 +1,14 @@
-//! Clients: operations from request to answer, and the random workload.
+//! Clients: operations from request to answer.
 //!
 //! A client stands beside its coordinator: its requests and answers take no time and cross no partition.
 
 use crate::{
     action::{
-        CausalContext, ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, RequiredResponses,
-        RoutingPolicy, SharedOperation,
+        ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, RequiredResponses, SharedOperation,
     },
-    base::{ClientId, KeyId, NodeId, OperationId, RandomPurpose, RandomStream, SimDuration, SimTime},
-    data::{CrdtUpdate, Value, ValueKind, VersionVector},
+    base::{ClientId, NodeId, OperationId, SimDuration, SimTime},
+    data::VersionVector,
     protocol::{ClientRequest, Placement},
-    scenario::WorkloadSpec,
     session::Session,
 };
 
@@ -242,95 +240,29 @@ impl Simulation {
     }
 
     pub(super) fn start_workload(&mut self) {
-        self.workload.running = true;
-        self.workload.era += 1;
+        self.workload.start();
         self.schedule_workload();
     }
 
     fn schedule_workload(&mut self) {
         let Some(spec) = &self.scenario.workload else { return };
-        let at = self.now + self.workload_stream().exponential(spec.mean_interval);
-        let is_done = spec.max_operations.is_some_and(|max| self.workload.submitted >= max);
-        if is_done || spec.stop_at.is_some_and(|stop| at > stop) {
-            self.workload.running = false;
-        } else {
+        if let Some(at) = self.workload.next_time(spec, self.now) {
             self.queue.push_with(at, || ScheduledEvent::WorkloadOperation { era: self.workload.era });
         }
-    }
-
-    fn workload_stream(&self) -> RandomStream {
-        self.seed.stream(RandomPurpose::Workload, [self.workload.submitted, 0])
     }
 
     pub(super) fn submit_workload_operation(&mut self, era: u32) {
         if !self.workload.running || era != self.workload.era {
             return;
         }
-        let Some(spec) = &self.scenario.workload else { return };
-        let mut stream = self.workload_stream();
-        stream.skip(1); // The gap before this operation.
-        self.workload.submitted += 1;
-        let reads = stream.hits(spec.reads);
-        // Drawn from the preset's clients: a client that joined later submits only its own operations.
-        let drawn = stream.index(self.scenario.clients.len());
-        let node = NodeId::at(stream.index(self.nodes.len()));
-        // The next client replaces one that has left.
-        let count = self.scenario.clients.len();
-        let mut clients = (drawn..count).chain(0..drawn).map(ClientId::at);
-        let Some(client) = clients.find(|client| self.has_client(*client)) else {
-            return self.schedule_workload();
-        };
-        // A client with a load balancer goes where that sends it.
-        let routed = self.clients[client.index()].policy.effective_route() != RoutingPolicy::Fixed;
-        let node = (!routed).then_some(node);
-        let key = pick_key(spec, &mut stream);
-        let action = if reads { KeyOperation::Read } else { self.workload_operation(key) };
-        let request = ClientOperation { client, node, key, action, level: None, wait: None };
-        self.submit(request, self.workload.submitted);
-        self.schedule_workload();
-    }
-
-    /// The workload's next operation: it writes the count of its operations, increments a counter, or adds
-    /// and removes one of a few numbers in a set.
-    fn workload_operation(&self, key: KeyId) -> KeyOperation {
-        let count = self.workload.submitted;
-        let number = |number: u64| Value::Number(i64::try_from(number).unwrap_or(i64::MAX));
-        match self.settings.kind(key) {
-            ValueKind::Value | ValueKind::Register(_) => {
-                KeyOperation::Write { value: number(count), context: CausalContext::Last, stamp: None }
-            }
-            ValueKind::GrowCounter | ValueKind::Counter => KeyOperation::Update(CrdtUpdate::Increment(1)),
-            ValueKind::Set if count.is_multiple_of(3) => {
-                KeyOperation::Update(CrdtUpdate::Remove(number(count % 8)))
-            }
-            ValueKind::Set => KeyOperation::Update(CrdtUpdate::Add(number(count % 8))),
+        if let Some(request) = self.workload.next_operation(&self.scenario, &self.clients, &self.settings) {
+            self.submit(request, self.workload.submitted);
         }
+        self.schedule_workload();
     }
 
     /// The time at which a running workload stops by itself.
     pub fn workload_stops(&self) -> Option<SimTime> {
         self.scenario.workload.as_ref().filter(|_| self.workload.running)?.stop_at
     }
-}
-
-/// Uniform, or by Zipf's law for a skewed workload.
-fn pick_key(spec: &WorkloadSpec, stream: &mut RandomStream) -> KeyId {
-    if spec.skew == 0.0 {
-        return spec.keys[stream.index(spec.keys.len())];
-    }
-    let weight = |rank: usize| libm::pow(rank_as_f64(rank), -spec.skew);
-    let total: f64 = (0..spec.keys.len()).map(weight).sum();
-    let mut left = stream.unit() * total;
-    for (rank, key) in spec.keys.iter().enumerate() {
-        left -= weight(rank);
-        if left <= 0.0 {
-            return *key;
-        }
-    }
-    spec.keys[spec.keys.len() - 1]
-}
-
-#[expect(clippy::cast_precision_loss, reason = "there are far fewer than 2^53 keys")]
-fn rank_as_f64(rank: usize) -> f64 {
-    (rank + 1) as f64
 }

@@ -3,14 +3,13 @@
 //! way.
 
 use super::{
-    CommandError, DropReason, EventKind, NodeStatus, ScheduledEvent, Simulation,
-    commands::ensure,
+    DropReason, EventKind, NodeStatus, ScheduledEvent, Simulation,
     message::{HeldMessage, MessageSummary, NetworkMessage},
 };
 use crate::{
     action::MessageFault,
-    base::{MessageId, NodeId, SimDuration, SimTime},
-    net::{DeliveryOrder, DeliveryPlan, MessageSeedKey},
+    base::{MessageId, NodeId, SimTime},
+    net::{DeliveryPlan, MessageSeedKey},
     protocol::{MessageHeader, ProtocolMessage},
 };
 
@@ -144,31 +143,8 @@ impl Simulation {
         });
     }
 
-    fn find_in_flight(&self, id: MessageId) -> Option<&NetworkMessage> {
-        self.arrivals().map(|(_, message)| message).find(|message| message.id == id)
-    }
-
-    fn find_held(&self, id: MessageId) -> Option<usize> {
+    pub(super) fn find_held(&self, id: MessageId) -> Option<usize> {
         self.held_messages.iter().position(|held| held.message.id == id)
-    }
-
-    pub(super) fn check_message_fault(&self, id: MessageId, fault: MessageFault) -> Result<(), CommandError> {
-        let is_held = self.find_held(id).is_some();
-        ensure(!is_held || fault != MessageFault::Hold, CommandError::AlreadyHeld)?;
-        let in_flight = self.find_in_flight(id);
-        ensure(is_held || in_flight.is_some(), CommandError::NoSuchMessage)?;
-        ensure(fault != MessageFault::Delay(SimDuration::ZERO), CommandError::ZeroDelay)?;
-        if let Some(message) = in_flight.or_else(|| self.held_messages().find(|message| message.id == id)) {
-            // Requests, answers, votes and probes each stand for themselves: others may overtake them.
-            let header = message.body.header();
-            ensure(!header.is_on_replication_channel(), CommandError::PartOfStream)?;
-            ensure(header.channel.is_none() || fault != MessageFault::Duplicate, CommandError::NoDuplicates)?;
-        }
-        // Other messages have overtaken a held one already, so the link's order does not matter.
-        let Some(message) = in_flight else { return Ok(()) };
-        let keeps_order = self.network.profile(message.from, message.to).order == DeliveryOrder::Fifo;
-        let may_reorder = !matches!(fault, MessageFault::Drop | MessageFault::Duplicate);
-        ensure(!(keeps_order && may_reorder), CommandError::FifoLink)
     }
 
     /// Removes a message: returns it, its arrival time, and since when the user holds it.

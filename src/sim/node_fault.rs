@@ -6,39 +6,9 @@ use crate::{
     protocol::Replica,
 };
 
-use super::{CommandError, DropReason, EventKind, Simulation, commands::ensure};
-
-/// Disks that one replica may use up: each adds an entry to the version vectors.
-const MAX_DISKS: usize = 32;
+use super::{DropReason, EventKind, Simulation};
 
 impl Simulation {
-    pub(super) fn expect_up(&self, node: NodeId) -> Result<(), CommandError> {
-        self.check_node(node)?;
-        let status = self.status(node);
-        ensure(status == NodeStatus::Up, CommandError::ReplicaUnavailable(status))
-    }
-
-    pub(super) fn check_fault(&self, fault: NodeFault, node: NodeId) -> Result<(), CommandError> {
-        self.check_node(node)?;
-        let (info, status) = (fault.info(), self.status(node));
-        if !info.applies_to.contains(&status) {
-            return Err(match info.applies_to[0] {
-                NodeStatus::Up if status == info.status_after => CommandError::AlreadyInStatus(status),
-                NodeStatus::Up => CommandError::ReplicaUnavailable(status),
-                needed => CommandError::NotInStatus(needed),
-            });
-        }
-        let forgets = fault == NodeFault::Crash && self.settings.protocol.changes_actor_after_crash();
-        if fault.destroys_disk() || forgets { self.check_disks(node) } else { Ok(()) }
-    }
-
-    /// An error if the replica may not lose another disk.
-    fn check_disks(&self, node: NodeId) -> Result<(), CommandError> {
-        let room = usize::from(u16::MAX) / self.nodes.len();
-        let disks = usize::from(self.nodes[node.index()].replica.disks_lost()) + 1;
-        ensure(disks < MAX_DISKS.min(room), CommandError::TooManyDisks)
-    }
-
     pub(super) fn apply_node_fault(&mut self, fault: NodeFault, node: NodeId) {
         match fault {
             NodeFault::Crash => self.crash(fault, node),

@@ -23,6 +23,7 @@ use super::{
     client::{ClientState, OpenOperation},
     message::{HeldMessage, NetworkMessage, PeerLiveness, ReplicaKnowledge, StalledConnection},
     message_index::LazyMessageIndex,
+    workload::WorkloadGenerator,
 };
 
 /// A running cluster at one instant.
@@ -59,7 +60,7 @@ pub struct Simulation {
     pub(super) next_message: MessageId,
     /// Messages on their way, idle gossip included.
     pub(super) in_flight: usize,
-    pub(super) workload: WorkloadState,
+    pub(super) workload: WorkloadGenerator,
     /// Used by chain replication only.
     pub(super) master: ChainMaster,
     /// See [`Self::check_knowledge_tracking`].
@@ -112,15 +113,6 @@ pub(crate) struct SimulatedNode {
     pub(super) knowledge: ReplicaKnowledge,
 }
 
-#[derive(Debug, Clone, Copy, Default)]
-pub(super) struct WorkloadState {
-    pub(super) running: bool,
-    /// Operations so far.
-    pub(super) submitted: u64,
-    /// Counts the starts, so that timers of an earlier start are ignored.
-    pub(super) era: u32,
-}
-
 impl Simulation {
     pub fn new(scenario: Arc<Scenario>, seed: Seed) -> Self {
         let count = scenario.replicas.len();
@@ -163,7 +155,7 @@ impl Simulation {
             next_write: WriteId(0),
             next_message: MessageId(0),
             in_flight: 0,
-            workload: WorkloadState::default(),
+            workload: WorkloadGenerator::new(seed),
             master: ChainMaster::new(count),
             tracks_knowledge: false,
             waiting_operations: 0,

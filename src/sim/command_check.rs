@@ -1,0 +1,310 @@
+//! Checks a command before the simulation applies it, so that a refused command changes nothing.
+
+use std::sync::Arc;
+
+use unicode_width::UnicodeWidthStr;
+
+use super::{CommandError, NetworkMessage, Simulation};
+use crate::{
+    action::{
+        AntiEntropy, CausalContext, ClientOperation, ClientSpec, Command, ConsistencyLevel, HealTarget,
+        KeyOperation, LevelError, MessageFault, NodeFault, NodeStatus, OperationKind, PromotionMethod,
+        ReplicationFactor, SettingChange, WorkloadSwitch, WritePrecondition, WritePropagation,
+    },
+    base::{ClientId, MessageId, NodeId, PartitionId, SimDuration, ZoneId},
+    net::{ActivePartitions, DeliveryOrder, LinkSelector, MAX_PARTITIONS, Partition, PartitionShape},
+    protocol::primary::MemberRole,
+    scenario::limits::{MAX_CLIENTS, MAX_KEYS, MAX_NAME_LENGTH, MAX_TOTAL_CLIENTS},
+};
+
+pub(super) struct CommandCheck<'a> {
+    pub(super) run: &'a Simulation,
+}
+
+/// Disks that one replica may use up: each adds an entry to the version vectors.
+const MAX_DISKS: usize = 32;
+
+/// True for names that people can see and use: no line breaks, and no characters that change the direction of
+/// the text around them.
+fn is_valid_name(name: &str) -> bool {
+    let turns = |c| matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    name.width() > 0
+        && !name.trim().is_empty()
+        && name.chars().count() <= MAX_NAME_LENGTH
+        && !name.chars().any(|c| c.is_control() || turns(c))
+}
+
+/// The error, unless the condition holds.
+#[expect(clippy::fn_params_excessive_bools, reason = "a condition is one")]
+fn ensure(condition: bool, error: CommandError) -> Result<(), CommandError> {
+    if condition { Ok(()) } else { Err(error) }
+}
+
+pub(super) fn matching_partitions(partitions: &ActivePartitions, target: &HealTarget) -> Vec<PartitionId> {
+    let matches = |partition: &&Partition| match target {
+        HealTarget::All => true,
+        HealTarget::One(id) => partition.id == *id,
+        HealTarget::Named(name) => partition.name.as_ref() == Some(name),
+    };
+    partitions.active().iter().filter(matches).map(|partition| partition.id).collect()
+}
+
+impl CommandCheck<'_> {
+    /// See [`Simulation::check_call`].
+    pub(super) fn check_call(&self, commands: &[Command]) -> Result<(), CommandError> {
+        let leaving = if let Some(Command::Leave(client)) = commands.first() { Some(*client) } else { None };
+        commands.iter().try_for_each(|command| match command {
+            Command::Join(newcomer) => self.check_newcomer(newcomer, leaving),
+            Command::Submit(request) => self.check_operation(request),
+            other => self.check(other),
+        })
+    }
+
+    pub(super) fn check(&self, command: &Command) -> Result<(), CommandError> {
+        match command {
+            Command::Submit(request) => self.check_request(request),
+            Command::AddKey(name) => {
+                ensure(!self.run.keys.contains(name), CommandError::KeyExists)?;
+                ensure(self.run.keys.len() < MAX_KEYS, CommandError::TooManyKeys(MAX_KEYS))
+            }
+            Command::Partition { shape, .. } => self.check_partition(shape),
+            Command::Heal(target) => {
+                let error = match target {
+                    HealTarget::Named(name) => CommandError::NoSuchPartition(name.to_string()),
+                    HealTarget::All | HealTarget::One(_) => CommandError::NothingToHeal,
+                };
+                ensure(!matching_partitions(self.run.partitions(), target).is_empty(), error)
+            }
+            Command::Fault(fault, node) => self.check_fault(*fault, *node),
+            Command::Repair(node) => {
+                ensure(self.run.settings.protocol.has_no_leader(), CommandError::LeaderlessOnly)?;
+                node.map_or(Ok(()), |node| self.expect_up(node))
+            }
+            Command::Message { id, fault } => self.check_message_fault(*id, *fault),
+            Command::Promote(node, how) => self.check_promotion(*node, *how),
+            Command::Skew { node, .. } => self.check_node(*node),
+            Command::SetLink { scope, .. } => self.check_scope(*scope),
+            Command::Set(setting) => self.check_setting(setting),
+            Command::Join(newcomer) => self.check_newcomer(newcomer, None),
+            Command::Leave(client) => {
+                self.expect_present(*client)?;
+                ensure(self.run.active_client_count() > 1, CommandError::LastClient)
+            }
+            Command::SetClient { client, change } => {
+                self.expect_present(*client)?;
+                change.node.map_or(Ok(()), |node| self.check_node(node))
+            }
+            Command::Workload(switch) => {
+                ensure(self.run.scenario.workload.is_some(), CommandError::NoWorkload)?;
+                let changes = (*switch == WorkloadSwitch::Start) != self.run.workload.running;
+                ensure(changes, CommandError::WorkloadUnchanged)
+            }
+        }
+    }
+
+    fn check_node(&self, node: NodeId) -> Result<(), CommandError> {
+        ensure(node.index() < self.run.nodes.len(), CommandError::NoSuchReplica(node))
+    }
+
+    fn check_request(&self, request: &ClientOperation) -> Result<(), CommandError> {
+        self.expect_present(request.client)?;
+        ensure(request.key.index() < self.run.keys.len(), CommandError::NoSuchKey)?;
+        self.check_operation(request)
+    }
+
+    /// The client and the key need not exist yet.
+    fn check_operation(&self, request: &ClientOperation) -> Result<(), CommandError> {
+        if let Some(level) = request.level {
+            let has_levels = self.run.settings.protocol.has_setting(&SettingChange::ReadLevel(level));
+            ensure(has_levels, CommandError::LeaderlessOnly)?;
+            match self.run.settings.check_level(level, request.action.kind()) {
+                // The client finds out by itself.
+                Ok(()) | Err(LevelError::TooHigh { .. }) => {}
+                Err(error) => return Err(error.into()),
+            }
+        }
+        let kind = self.run.settings.kind(request.key);
+        match &request.action {
+            KeyOperation::Read => {}
+            KeyOperation::Write { .. } => ensure(!kind.is_crdt(), CommandError::NotWritable(kind))?,
+            KeyOperation::Update(update) => {
+                ensure(kind.supports(update), CommandError::UnsupportedUpdate(kind))?;
+            }
+        }
+        self.check_precondition(request)?;
+        if self.run.settings.regions().is_some() && request.wait.is_some() {
+            return Err(LevelError::WritesByMajority.into());
+        }
+        request.node.map_or(Ok(()), |node| self.check_node(node))
+    }
+
+    fn check_precondition(&self, request: &ClientOperation) -> Result<(), CommandError> {
+        let KeyOperation::Write { context: CausalContext::Conditional(precondition), .. } = &request.action
+        else {
+            return Ok(());
+        };
+        ensure(self.run.settings.protocol.has_conditional_writes(), CommandError::NoConditionalWrites)?;
+        let client = self.run.clients.get(request.client.index());
+        let known = client.is_some_and(|client| client.session.last_version(request.key).is_some());
+        ensure(known || *precondition != WritePrecondition::LastRead, CommandError::NoKnownVersion)
+    }
+
+    fn check_partition(&self, shape: &PartitionShape) -> Result<(), CommandError> {
+        ensure(self.run.partitions.active().len() < MAX_PARTITIONS, CommandError::TooManyPartitions)?;
+        match shape {
+            PartitionShape::Groups(groups) => {
+                groups.iter().flatten().try_for_each(|node| self.check_node(*node))
+            }
+            PartitionShape::Isolate(node) => self.check_node(*node),
+            PartitionShape::Link(a, b) | PartitionShape::OneWay { from: a, to: b } => self.check_pair(*a, *b),
+        }
+    }
+
+    fn check_scope(&self, scope: LinkSelector) -> Result<(), CommandError> {
+        match scope {
+            LinkSelector::All => Ok(()),
+            LinkSelector::Between(a, b) | LinkSelector::OneWay { from: a, to: b } => self.check_pair(a, b),
+        }
+    }
+
+    fn check_pair(&self, a: NodeId, b: NodeId) -> Result<(), CommandError> {
+        self.check_node(a)?;
+        self.check_node(b)?;
+        ensure(a != b, CommandError::SameReplica)
+    }
+
+    fn check_setting(&self, setting: &SettingChange) -> Result<(), CommandError> {
+        let (protocol, needs_a_primary) = (&self.run.settings.protocol, setting.needs_a_primary());
+        let error = if needs_a_primary { CommandError::NoPrimary } else { CommandError::LeaderlessOnly };
+        ensure(protocol.has_setting(setting), error)?;
+        match setting {
+            SettingChange::Copies(copies) => self.check_copies(copies),
+            SettingChange::WriteLevel(level) => {
+                Ok(self.run.settings.check_level(*level, OperationKind::Write)?)
+            }
+            SettingChange::ReadLevel(level) => {
+                Ok(self.run.settings.check_level(*level, OperationKind::Read)?)
+            }
+            SettingChange::AntiEntropy(None) => {
+                let is_needed = self.run.settings.propagation == WritePropagation::Gossip;
+                ensure(!is_needed, CommandError::NeedsAntiEntropy)
+            }
+            SettingChange::AntiEntropy(Some(AntiEntropy { every, .. })) => {
+                ensure(*every > SimDuration::ZERO, CommandError::ZeroPeriod)
+            }
+            SettingChange::MinReplicas(_)
+            | SettingChange::MaxLag(_)
+            | SettingChange::LatencyPercent(_)
+            | SettingChange::Timeout(_)
+            | SettingChange::Hints(_)
+            | SettingChange::Protocol(_) => Ok(()),
+        }
+    }
+
+    /// One ring stays one ring, and rings by zone stay rings by zone: consistency levels depend on it.
+    fn check_copies(&self, copies: &ReplicationFactor) -> Result<(), CommandError> {
+        let (fits, zones) = match copies {
+            ReplicationFactor::InAll(n) => ((1..=self.run.nodes.len()).contains(&usize::from(*n)), 0),
+            ReplicationFactor::PerZone(zones) => {
+                let members = |zone| self.run.topology.members(ZoneId::at(zone)).len();
+                let fits = zones.iter().enumerate().all(|(zone, n)| usize::from(*n) <= members(zone));
+                (fits && copies.total() > 0, zones.len())
+            }
+        };
+        let error = match self.run.settings.per_zone.len() {
+            0 => CommandError::InvalidReplicationFactor,
+            _ => CommandError::InvalidZoneReplicationFactor,
+        };
+        ensure(fits && zones == self.run.settings.per_zone.len(), error)
+    }
+
+    /// The client `leaving` frees its name and its place first.
+    fn check_newcomer(&self, newcomer: &ClientSpec, leaving: Option<ClientId>) -> Result<(), CommandError> {
+        let name = &newcomer.name;
+        let is_taken = self.run.client_named(name).is_some_and(|client| Some(client) != leaving)
+            || self.run.scenario.replicas.iter().any(|it| it.name == *name || it.zone.as_ref() == Some(name));
+        ensure(is_valid_name(name), CommandError::InvalidName)?;
+        ensure(!is_taken, CommandError::NameTaken(Arc::clone(name)))?;
+        ensure(
+            leaving.is_some() || self.run.active_client_count() < MAX_CLIENTS,
+            CommandError::TooManyClients,
+        )?;
+        ensure(self.run.clients.len() < MAX_TOTAL_CLIENTS, CommandError::TooManyJoined)?;
+        self.check_node(newcomer.node)?;
+        // A client's level may be for its reads alone.
+        let fits_writes = |level: &ConsistencyLevel| {
+            self.run.settings.check_level(*level, OperationKind::Write) != Err(LevelError::WritesByMajority)
+        };
+        let write = newcomer.write_level.filter(fits_writes).map(SettingChange::WriteLevel);
+        let levels = [write, newcomer.read_level.map(SettingChange::ReadLevel)];
+        let mut levels =
+            levels.iter().flatten().filter(|level| self.run.settings.protocol.has_setting(level));
+        levels.try_for_each(|level| self.check_setting(level))
+    }
+
+    fn expect_present(&self, client: ClientId) -> Result<(), CommandError> {
+        let spec = self.run.client_specs.get(client.index()).ok_or(CommandError::NoSuchClient)?;
+        ensure(self.run.has_client(client), CommandError::HasLeft(Arc::clone(&spec.name)))
+    }
+
+    fn check_promotion(&self, node: NodeId, how: PromotionMethod) -> Result<(), CommandError> {
+        self.expect_up(node)?;
+        if let Some((why, _)) = self.run.settings.primary().and_then(|policy| policy.promotion_error(how)) {
+            return Err(CommandError::PromotionForbidden(why));
+        }
+        let member = self.run.member_state(node).ok_or(CommandError::NoPrimary)?;
+        ensure(self.run.settings.regions().is_none(), CommandError::LeaderElected)?;
+        ensure(member.role != MemberRole::Primary, CommandError::AlreadyPrimary)
+    }
+
+    fn expect_up(&self, node: NodeId) -> Result<(), CommandError> {
+        self.check_node(node)?;
+        let status = self.run.status(node);
+        ensure(status == NodeStatus::Up, CommandError::ReplicaUnavailable(status))
+    }
+
+    fn check_fault(&self, fault: NodeFault, node: NodeId) -> Result<(), CommandError> {
+        self.check_node(node)?;
+        let (info, status) = (fault.info(), self.run.status(node));
+        if !info.applies_to.contains(&status) {
+            return Err(match info.applies_to[0] {
+                NodeStatus::Up if status == info.status_after => CommandError::AlreadyInStatus(status),
+                NodeStatus::Up => CommandError::ReplicaUnavailable(status),
+                needed => CommandError::NotInStatus(needed),
+            });
+        }
+        let forgets = fault == NodeFault::Crash && self.run.settings.protocol.changes_actor_after_crash();
+        if fault.destroys_disk() || forgets { self.check_disks(node) } else { Ok(()) }
+    }
+
+    /// An error if the replica may not lose another disk.
+    fn check_disks(&self, node: NodeId) -> Result<(), CommandError> {
+        let room = usize::from(u16::MAX) / self.run.nodes.len();
+        let disks = usize::from(self.run.nodes[node.index()].replica.disks_lost()) + 1;
+        ensure(disks < MAX_DISKS.min(room), CommandError::TooManyDisks)
+    }
+
+    fn check_message_fault(&self, id: MessageId, fault: MessageFault) -> Result<(), CommandError> {
+        let is_held = self.run.find_held(id).is_some();
+        ensure(!is_held || fault != MessageFault::Hold, CommandError::AlreadyHeld)?;
+        let in_flight = self.find_in_flight(id);
+        ensure(is_held || in_flight.is_some(), CommandError::NoSuchMessage)?;
+        ensure(fault != MessageFault::Delay(SimDuration::ZERO), CommandError::ZeroDelay)?;
+        if let Some(message) = in_flight.or_else(|| self.run.held_messages().find(|message| message.id == id))
+        {
+            // Requests, answers, votes and probes each stand for themselves: others may overtake them.
+            let header = message.body.header();
+            ensure(!header.is_on_replication_channel(), CommandError::PartOfStream)?;
+            ensure(header.channel.is_none() || fault != MessageFault::Duplicate, CommandError::NoDuplicates)?;
+        }
+        // Other messages have overtaken a held one already, so the link's order does not matter.
+        let Some(message) = in_flight else { return Ok(()) };
+        let keeps_order = self.run.network.profile(message.from, message.to).order == DeliveryOrder::Fifo;
+        let may_reorder = !matches!(fault, MessageFault::Drop | MessageFault::Duplicate);
+        ensure(!(keeps_order && may_reorder), CommandError::FifoLink)
+    }
+
+    fn find_in_flight(&self, id: MessageId) -> Option<&NetworkMessage> {
+        self.run.arrivals().map(|(_, message)| message).find(|message| message.id == id)
+    }
+}

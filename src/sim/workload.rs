@@ -1,0 +1,102 @@
+//! The random workload. Each operation has a stream of its own: the gap before it, read or write, client, replica, key.
+
+use super::client::ClientState;
+use crate::{
+    action::{CausalContext, ClientOperation, ClusterSettings, KeyOperation, RoutingPolicy},
+    base::{ClientId, KeyId, NodeId, RandomPurpose, RandomStream, Seed, SimTime},
+    data::{CrdtUpdate, Value, ValueKind},
+    scenario::{Scenario, WorkloadSpec},
+};
+
+#[derive(Debug, Clone)]
+pub(super) struct WorkloadGenerator {
+    seed: Seed,
+    /// The stream of the next operation, after its gap.
+    stream: RandomStream,
+    pub(super) running: bool,
+    /// Operations so far.
+    pub(super) submitted: u64,
+    /// Counts the starts, so that timers of an earlier start are ignored.
+    pub(super) era: u32,
+}
+
+impl WorkloadGenerator {
+    pub(super) fn new(seed: Seed) -> Self {
+        let stream = seed.stream(RandomPurpose::Workload, [0, 0]);
+        Self { seed, stream, running: false, submitted: 0, era: 0 }
+    }
+
+    pub(super) fn start(&mut self) {
+        self.running = true;
+        self.era += 1;
+    }
+
+    /// The time of the next operation; `None` if the workload ends before it.
+    #[inline]
+    pub(super) fn next_time(&mut self, spec: &WorkloadSpec, now: SimTime) -> Option<SimTime> {
+        self.stream = self.seed.stream(RandomPurpose::Workload, [self.submitted, 0]);
+        let at = now + self.stream.exponential(spec.mean_interval);
+        let is_done = spec.max_operations.is_some_and(|max| self.submitted >= max);
+        self.running = !is_done && spec.stop_at.is_none_or(|stop| at <= stop);
+        self.running.then_some(at)
+    }
+
+    /// `None` if all clients of the preset have left. A client that joined later submits only its own operations.
+    #[inline]
+    pub(super) fn next_operation(
+        &mut self,
+        scenario: &Scenario,
+        clients: &[ClientState],
+        settings: &ClusterSettings,
+    ) -> Option<ClientOperation> {
+        let (spec, count, stream) = (scenario.workload.as_ref()?, scenario.clients.len(), &mut self.stream);
+        self.submitted += 1;
+        let reads = stream.hits(spec.reads);
+        let drawn = stream.index(count);
+        let node = NodeId::at(stream.index(scenario.replicas.len()));
+        // The next client replaces one that has left.
+        let client = (drawn..count).chain(0..drawn).find(|index| !clients[*index].has_left)?;
+        // A client with a load balancer goes where that sends it.
+        let node = (clients[client].policy.effective_route() == RoutingPolicy::Fixed).then_some(node);
+        let key = pick_key(spec, stream);
+        let action = if reads { KeyOperation::Read } else { change(settings.kind(key), self.submitted) };
+        Some(ClientOperation { client: ClientId::at(client), node, key, action, level: None, wait: None })
+    }
+}
+
+/// Operation number `count` writes that number, increments a counter, or adds or removes one of a few numbers in a set.
+fn change(kind: ValueKind, count: u64) -> KeyOperation {
+    let number = |number: u64| Value::Number(i64::try_from(number).unwrap_or(i64::MAX));
+    match kind {
+        ValueKind::Value | ValueKind::Register(_) => {
+            KeyOperation::Write { value: number(count), context: CausalContext::Last, stamp: None }
+        }
+        ValueKind::GrowCounter | ValueKind::Counter => KeyOperation::Update(CrdtUpdate::Increment(1)),
+        ValueKind::Set if count.is_multiple_of(3) => {
+            KeyOperation::Update(CrdtUpdate::Remove(number(count % 8)))
+        }
+        ValueKind::Set => KeyOperation::Update(CrdtUpdate::Add(number(count % 8))),
+    }
+}
+
+/// Uniform, or by Zipf's law for a skewed workload.
+fn pick_key(spec: &WorkloadSpec, stream: &mut RandomStream) -> KeyId {
+    if spec.skew == 0.0 {
+        return spec.keys[stream.index(spec.keys.len())];
+    }
+    let weight = |rank: usize| libm::pow(rank_as_f64(rank), -spec.skew);
+    let total: f64 = (0..spec.keys.len()).map(weight).sum();
+    let mut left = stream.unit() * total;
+    for (rank, key) in spec.keys.iter().enumerate() {
+        left -= weight(rank);
+        if left <= 0.0 {
+            return *key;
+        }
+    }
+    spec.keys[spec.keys.len() - 1]
+}
+
+#[expect(clippy::cast_precision_loss, reason = "there are far fewer than 2^53 keys")]
+fn rank_as_f64(rank: usize) -> f64 {
+    (rank + 1) as f64
+}
