@@ -29,7 +29,7 @@ script:
   - read: {by: laptop, key: cart}
   - write: {by: phone, key: cart, value: pen}
   - write: {by: laptop, key: cart, value: book+pen+cup}
-  - until: settled
+  - pause: 2s
   - say: On the phone the book is taken out. On the laptop a cup is added. A partition stands between the two.
     claim: {all: [{replica: lon, key: cart, holds: pen}, {replica: nyc, key: cart, holds: book+pen+cup}]}
   - heal: nyc

@@ -30,7 +30,7 @@ pub(crate) mod table;
 
 pub use answer::{CoordinatorAction, OperationOutcome};
 pub use inputs::{ClientRequest, Liveness, ReplicaInputs};
-pub use leaderless::{is_met, is_purgeable, minimal_quorum, needs_replica_coordinator};
+pub use leaderless::{is_met, minimal_quorum, needs_replica_coordinator};
 pub use message::{Heartbeat, ProtocolMessage};
 pub use message_info::{CorrelationId, MessageContents, MessageHeader, MessageInfo, MessageKind};
 pub use output::{ReplicaOutput, Timer};

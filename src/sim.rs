@@ -19,10 +19,12 @@ mod commands;
 mod connections;
 mod convergence;
 mod fact;
+mod forecast;
 mod getters;
 #[cfg(test)]
 pub(crate) mod injected_bug;
 mod knowledge;
+mod look_ahead;
 mod message;
 mod message_index;
 mod messages;

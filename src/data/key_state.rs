@@ -108,11 +108,6 @@ impl KeyState {
         matches!(self, Self::Empty)
     }
 
-    /// True if it holds one tombstone and nothing else.
-    pub fn is_deletion(&self) -> bool {
-        matches!(self, Self::One(version) if version.value.is_tombstone())
-    }
-
     /// Every version, shown or hidden.
     pub fn all_versions(&self) -> &[Arc<Version>] {
         if let Self::Siblings(siblings) = self { siblings.set.versions() } else { self.versions() }

@@ -18,12 +18,10 @@ pub(super) fn is_quiescent(timeline: &Timeline) -> bool {
     let gossip_shows = simulation.settings().anti_entropy.is_some() && !simulation.converged();
     timeline.applied_commands() == timeline.log().len()
         && simulation.open_operations() == 0
-        && simulation.settled()
         && simulation.messages().all(|message| message.held_since().is_some())
         && !gossip_shows
-        && !simulation.liveness_may_change()
-        && !simulation.hints_may_move()
-        && !simulation.will_emit_events()
+        && simulation.settled()
+        && !simulation.status_may_change()
 }
 
 /// Why `condition` can hold only after a command. `None` if it holds already, or may hold later by itself.

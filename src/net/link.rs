@@ -157,6 +157,18 @@ impl Network {
         }
     }
 
+    /// Every link that can deliver a message now delivers all of them, at once.
+    pub(crate) fn remove_chance(&mut self) {
+        self.latency_percent = 0;
+        for profile in &mut self.profiles {
+            if profile.loss != Probability::ALWAYS {
+                profile.loss = Probability::NEVER;
+            } else if profile.duplicate != Probability::NEVER {
+                profile.duplicate = Probability::ALWAYS;
+            }
+        }
+    }
+
     /// Changes many directed links at once, in time proportional to their number.
     pub fn change_links(
         &mut self,

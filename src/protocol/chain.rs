@@ -15,7 +15,7 @@
 //! handlers        the trait `ReplicaProtocol`
 //! message         the messages between replicas
 //! policy          the rules during a run; `preset_config`: in a preset
-//! quiescence      can any replica's data still change?
+//! quiescence      does a message bring new data?
 //! ```
 //!
 //! The master removes a replica that dies. Its predecessor then sends its new successor all writes that the

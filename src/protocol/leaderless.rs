@@ -16,7 +16,7 @@
 //! tombstones       purging old tombstones, and what a crash leaves
 //! message          the messages between replicas
 //! policy           the rules during a run; `preset_config`: in a preset
-//! quiescence       can any replica's data still change?
+//! quiescence       does a message bring new data? can a write still spread?
 //! ```
 
 mod anti_entropy;
@@ -41,4 +41,3 @@ pub use coordinate::needs_replica_coordinator;
 pub use message::{DigestComparison, Digests, KeySubset, LeaderlessMessage, ReadKind, SyncDirection};
 pub use quorum::{is_met, minimal_quorum};
 pub use replica::LeaderlessReplica;
-pub use tombstones::is_purgeable;

@@ -134,6 +134,19 @@ pub enum Timer {
 }
 
 impl Timer {
+    /// True if the timer continues work that has begun and may move data. Periodic work does not count.
+    pub(crate) fn continues_work(self) -> bool {
+        match self {
+            Self::Retransmit { .. }
+            | Self::WriteTimeout { .. }
+            | Self::Speculate { .. }
+            | Self::GiveUp { .. }
+            | Self::ReplayHints => true,
+            Self::Primary(timer) => matches!(timer, MemberTimer::FullResync | MemberTimer::FullResyncDone),
+            Self::Periodic | Self::Heartbeat | Self::Compact | Self::SyncDisk => false,
+        }
+    }
+
     /// Seed key of the messages that the replica sends when the timer runs out.
     pub fn cause(self) -> u64 {
         match self {

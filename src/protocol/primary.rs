@@ -16,7 +16,7 @@
 //! regions          several sets that hold one table: replication between them, and how fresh a read is
 //! message          the messages between members and monitors
 //! policy           the rules during a run; `preset_config`: in a preset
-//! quiescence       can any member's data still change?
+//! quiescence       does a message bring new data? may an election still move any?
 //! ```
 //!
 //! A [`ReplicaSetMember`] is one process of a replica set, with the monitor that may run beside it. Several

@@ -11,9 +11,8 @@
 /// ```
 ///
 /// After `config` come further keys of a preset that choose the same protocol; each has a file below
-/// `preset_config`. Besides, `quiescence.rs` (floor 3) has the functions `settled` and `brings_new_data`. If
-/// a folder lacks any of this, the program does not compile. The doc comments are shown to the authors of
-/// presets.
+/// `preset_config`. Besides, `quiescence.rs` (floor 3) has the function `brings_new_data`. If a folder
+/// lacks any of this, the program does not compile. The doc comments are shown to the authors of presets.
 macro_rules! each_protocol {
     ($make:ident) => {
         $make! {

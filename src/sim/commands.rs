@@ -20,6 +20,7 @@ impl Simulation {
     pub fn apply(&mut self, command: &Command, facts: &mut Vec<Fact>) -> Result<(), CommandError> {
         CommandCheck { run: self }.check(command)?;
         self.step += 1;
+        self.forecasts.clear();
         mem::swap(&mut self.facts, facts);
         self.execute(command);
         if command.changes_config() {

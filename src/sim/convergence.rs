@@ -3,6 +3,7 @@
 use crate::{
     base::{NodeId, PartitionId, Probability, SimTime},
     data::Version,
+    protocol::{MessageKind, Replica},
 };
 
 use super::{EventQueue, NetworkMessage, NodeStatus, ScheduledEvent, Simulation};
@@ -49,17 +50,58 @@ impl Simulation {
         self.status(node) == NodeStatus::Up
     }
 
-    /// True if messages from `from` can arrive at `to`, sooner or later.
-    pub(crate) fn reaches(&self, from: NodeId, to: NodeId) -> bool {
+    pub(crate) fn replica_at(&self, node: NodeId) -> &Replica {
+        &self.nodes[node.index()].replica
+    }
+
+    /// True if the two replicas hold different data.
+    pub(crate) fn differ(&self, a: NodeId, b: NodeId) -> bool {
+        self.replica_at(a).digest() != self.replica_at(b).digest()
+    }
+
+    /// True if a replica can reach another one, and holds another state of one of that replica's keys.
+    pub(super) fn connected_replicas_differ(&self) -> bool {
+        let differs = |from, to, key| {
+            let held = self.held(from, key);
+            held.digest() != self.held(to, key).digest()
+                && self.is_owner(to, key)
+                && (!held.is_empty() || self.is_owner(from, key))
+        };
+        self.node_ids().any(|from| {
+            self.node_ids().any(|to| {
+                self.differ(from, to)
+                    && self.can_reach(from, to)
+                    && self.key_ids().any(|key| differs(from, to, key))
+            })
+        })
+    }
+
+    /// True if no client, message or replica has data that it could pass on. Most runs end so, and need no look-ahead.
+    pub(super) fn has_no_data_to_move(&self) -> bool {
+        let arriving =
+            || self.arrivals().map(|(_, message)| message).filter(|message| self.will_arrive(message));
+        let has_data = |message: &NetworkMessage| match message.label.kind {
+            kind if kind.is_gossip() => self.carries_new_data(message),
+            kind => kind == MessageKind::Forward || message.label.carries.is_some(),
+        };
+        let replicas_compare = || {
+            !self.settings.protocol.has_no_leader()
+                || self.settings.anti_entropy.is_some()
+                || arriving().any(|message| message.label.kind.is_gossip())
+        };
+        // A write that has its version only waits for acknowledgements.
+        self.open.iter().all(|(_, open)| open.version.is_some())
+            && !arriving().any(has_data)
+            && !self.has_pending_deliveries()
+            && !(replicas_compare() && self.connected_replicas_differ())
+    }
+
+    /// True if both processes run, and messages from `from` can arrive at `to`, sooner or later.
+    pub fn can_reach(&self, from: NodeId, to: NodeId) -> bool {
         let profile = self.network.profile(from, to);
         // A lost message may have a copy that arrives.
         let carries = profile.loss != Probability::ALWAYS || profile.duplicate != Probability::NEVER;
-        self.is_up(to) && !self.partitions.blocks(from, to) && carries
-    }
-
-    /// As [`Self::reaches`], with both processes running.
-    pub fn can_reach(&self, from: NodeId, to: NodeId) -> bool {
-        self.is_up(from) && self.reaches(from, to)
+        self.is_up(from) && self.is_up(to) && !self.partitions.blocks(from, to) && carries
     }
 
     pub fn first_partition(&self, from: NodeId, to: NodeId) -> Option<PartitionId> {
@@ -69,7 +111,9 @@ impl Simulation {
     /// True if a message on its way will bring `write` to a replica that lacks it, as things are now: the
     /// link does not lose it, no partition drops it, and its receiver runs.
     pub fn is_spreading(&self, write: &Version) -> bool {
-        self.carriers(write).any(|message| message.body.carries_write(write) && self.may_change_data(message))
+        self.carriers(write).any(|message| {
+            message.body.carries_write(write) && self.will_arrive(message) && self.carries_new_data(message)
+        })
     }
 
     #[inline]
@@ -106,18 +150,14 @@ impl Simulation {
         self.queue.iter().filter_map(|(at, event)| Some((at, message_of(event)?)))
     }
 
-    /// True if this message, as things are now, brings its receiver new data, or leads to an answer that
-    /// does.
-    pub(crate) fn may_change_data(&self, message: &NetworkMessage) -> bool {
-        let (from, to) = (message.from, message.to);
-        !message.lost
-            && !self.partitions.blocks(from, to)
-            && self.is_up(to)
-            && self.would_change_data(message)
+    /// True if the link does not lose this message, no partition drops it, and its receiver runs.
+    pub(super) fn will_arrive(&self, message: &NetworkMessage) -> bool {
+        !message.lost && !self.partitions.blocks(message.from, message.to) && self.is_up(message.to)
     }
 
-    /// As [`Self::may_change_data`], if it arrives.
-    pub(crate) fn would_change_data(&self, message: &NetworkMessage) -> bool {
+    /// True if the message has data that its receiver lacks, or asks for a write. The answer to gossip counts only
+    /// once it is on its way: otherwise a later write would make news of a message that was sent before it.
+    pub(super) fn carries_new_data(&self, message: &NetworkMessage) -> bool {
         self.brings_new_data(message, |node, key, held| self.is_new_to(node, key, held))
     }
 }

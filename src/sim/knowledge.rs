@@ -37,39 +37,21 @@ impl Simulation {
         }
     }
 
-    /// True if heartbeats from `from` can reach `to`, directly or through other replicas.
-    fn heartbeats_reach(&self, from: NodeId, to: NodeId) -> bool {
-        let mut reached = vec![false; self.nodes.len()];
-        let mut open = vec![from];
-        while let Some(node) = open.pop() {
-            if node == to {
-                return true;
-            }
-            for next in self.node_ids() {
-                if !reached[next.index()] && next != node && self.can_reach(node, next) {
-                    reached[next.index()] = true;
-                    open.push(next);
+    /// Each replica comes to believe up all whose heartbeats can reach it, directly or through others. Then
+    /// failure detection ends. For a copy with luck.
+    pub(super) fn spread_heartbeats(&mut self) {
+        if self.settings.leaderless_mut().and_then(|rules| rules.failure_detector.take()).is_none() {
+            return;
+        }
+        for about in self.node_ids() {
+            let (mut open, mut unreached) = (vec![about], self.node_ids().collect::<Vec<_>>());
+            while let Some(by) = open.pop() {
+                if !self.believes_up(by, about) {
+                    self.set_liveness(by, about, Liveness::Up);
                 }
+                open.extend(unreached.extract_if(.., |next| self.can_reach(by, *next)));
             }
         }
-        false
-    }
-
-    /// True if `by` believes `about` up, or will learn that it is.
-    pub(crate) fn will_believe_up(&self, by: NodeId, about: NodeId) -> bool {
-        self.believes_up(by, about)
-            || self.nodes[by.index()].liveness.is_some() && self.heartbeats_reach(about, by)
-    }
-
-    /// True if some replica will change its belief about another, as things are now: heartbeats that arrive
-    /// mean up, missing ones mean down.
-    pub fn liveness_may_change(&self) -> bool {
-        let nodes = || self.node_ids();
-        let judges = |by: &NodeId| self.is_up(*by) && self.nodes[by.index()].liveness.is_some();
-        nodes().filter(judges).any(|by| {
-            nodes()
-                .any(|about| about != by && self.believes_up(by, about) != self.heartbeats_reach(about, by))
-        })
     }
 
     /// An error if the simulation does not track knowledge, with the reason.

@@ -1,7 +1,6 @@
-//! Questions about a whole run that only its protocol can answer.
+//! The question about a message that only its protocol can answer: does it bring new data?
 
 use crate::{
-    action::Protocol,
     base::{KeyId, NodeId},
     data::KeyState,
     protocol::{ProtocolMessage, table::each_protocol},
@@ -9,19 +8,9 @@ use crate::{
 
 use super::{NetworkMessage, Simulation};
 
-macro_rules! whole_runs {
+macro_rules! new_data_checks {
     ($($(#[$_doc:meta])* $protocol:ident $folder:ident { $($_rest:tt)* })*) => {
         impl Simulation {
-            /// True if no pending event can change any replica's data. Gossip without news does not count,
-            /// nor does anything that waits for a command (a frozen inbox, a partition).
-            pub fn settled(&self) -> bool {
-                !self.workload.running
-                    && !self.arrivals().any(|(_, message)| self.may_change_data(message))
-                    && match &self.settings.protocol {
-                        $(Protocol::$protocol(_) => crate::protocol::$folder::quiescence::settled(self),)*
-                    }
-            }
-
             /// True if `message` brings new data when it arrives. `learns` tells whether a state is new to a
             /// replica.
             pub(crate) fn brings_new_data(
@@ -39,4 +28,4 @@ macro_rules! whole_runs {
     };
 }
 
-each_protocol!(whole_runs);
+each_protocol!(new_data_checks);

@@ -21,6 +21,7 @@ use super::injected_bug::InjectedBug;
 use super::{
     DisplayNames, EventKind, EventQueue, Fact,
     client::{ClientState, OpenOperation},
+    forecast::ForecastCache,
     message::{HeldMessage, NetworkMessage, PeerLiveness, ReplicaKnowledge, StalledConnection},
     message_index::LazyMessageIndex,
     workload::WorkloadGenerator,
@@ -38,6 +39,7 @@ pub struct Simulation {
     pub(super) step: u64,
     pub(super) queue: EventQueue<ScheduledEvent>,
     pub(super) message_index: LazyMessageIndex,
+    pub(super) forecasts: ForecastCache,
     pub(super) held_messages: Vec<HeldMessage>,
     /// TCP connections that a partition holds up.
     pub(super) stalled_connections: Vec<StalledConnection>,
@@ -148,6 +150,7 @@ impl Simulation {
             step: 0,
             queue: EventQueue::default(),
             message_index: LazyMessageIndex::default(),
+            forecasts: ForecastCache::default(),
             held_messages: Vec::new(),
             stalled_connections: Vec::new(),
             open: OperationTable::default(),

@@ -4,11 +4,13 @@
 //! ```text
 //! handed     retransmission alone, hints alone: what each promises, and where its promise ends
 //! never      where nothing repairs: "never" is true, and so is the reason
+//! look_ahead the bounded copy that tells whether anything will still happen
 //! elections  a replica set that is said to be settled is
 //! ```
 
 mod elections;
 mod handed;
+mod look_ahead;
 mod never;
 
 use std::sync::Arc;

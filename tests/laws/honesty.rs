@@ -278,13 +278,11 @@ fn settled_means_that_nothing_changes_by_itself_and_unsettled_that_something_doe
             }
             if simulation.settled() {
                 seen.borrow_mut()[0] += 1;
-                let (stored, _) = left_alone(&simulation, SimDuration::secs(15));
+                let (stored, _) = left_alone(&simulation, SimDuration::secs(300));
                 prop_assert!(!stored, "settled at {}, yet something changed", simulation.position());
             } else {
                 seen.borrow_mut()[1] += 1;
                 let (stored, lost) = left_alone(&simulation, SimDuration::secs(600));
-                // A read that would repair may find too few to answer it, and end without.
-                let reads = simulation.coordinating() > 0;
                 // What waits for a tombstone to be forgotten may have been acknowledged, and a tombstone
                 // that is sent again forgotten, by then.
                 let rules = simulation.settings().leaderless().and_then(|rules| rules.tombstones);
@@ -294,7 +292,7 @@ fn settled_means_that_nothing_changes_by_itself_and_unsettled_that_something_doe
                         .leaderless()
                         .is_some_and(|rules| rules.retransmit.is_some() || rules.hints.is_some());
                 prop_assert!(
-                    stored || lost || reads || forgets,
+                    stored || lost || forgets,
                     "unsettled at {}, yet nothing changed",
                     simulation.position()
                 );

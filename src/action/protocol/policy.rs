@@ -105,10 +105,9 @@ pub trait ProtocolPolicy {
         self.has_no_leader() && self.durability() != Durability::Journal
     }
 
-    /// True if the state alone shows that no data will change any more. Otherwise a copy of the run must go on to find out.
-    fn can_prove_quiescence(&self) -> bool {
-        true
-    }
+    /// The longest time in which periodic work notices a change and acts on it, without the delays of messages. It
+    /// bounds the look-ahead that tells whether a run has settled.
+    fn reaction_time(&self) -> SimDuration;
 }
 
 /// Settings of the whole cluster that mean something under some protocols only.

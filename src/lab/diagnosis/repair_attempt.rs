@@ -211,9 +211,7 @@ impl RepairAttempt {
             if has_changed && goal.is_reached(&self.copy) {
                 return Poll::Ready(Some(self.copy.simulation.position().at.since(self.began)));
             }
-            // For a replica set, this check simulates the future itself. It would cost as much as going on.
-            let is_hopeless = self.copy.simulation.settings().protocol.can_prove_quiescence()
-                && self.steps.is_multiple_of(REACHABILITY_INTERVAL)
+            let is_hopeless = self.steps.is_multiple_of(REACHABILITY_INTERVAL)
                 && goal.is_unreachable(&self.copy.simulation);
             if is_hopeless || self.steps == MAX_STEPS || !self.copy.step(self.until) {
                 return Poll::Ready(None);

@@ -44,6 +44,11 @@ impl ProtocolPolicy for ChainPolicy {
         false
     }
 
+    /// The master removes a silent replica, then the tail gives up a handover.
+    fn reaction_time(&self) -> SimDuration {
+        SimDuration(self.timeout.0.saturating_mul(2))
+    }
+
     fn level_error(
         &self,
         _level: ConsistencyLevel,

@@ -251,12 +251,7 @@ impl Store {
     }
 
     /// The keys or subtrees in which this store differs from the digests that `from` sent.
-    pub fn differences(
-        &self,
-        from: NodeId,
-        comparison: &DigestComparison,
-        placement: Placement,
-    ) -> KeySubset {
+    fn differences(&self, from: NodeId, comparison: &DigestComparison, placement: Placement) -> KeySubset {
         match &comparison.digests {
             Digests::Keys(digests) => {
                 let own = self.contents().filter(|(_, held)| !held.is_empty()).map(|(key, _)| key);

@@ -20,8 +20,8 @@
 use std::sync::Arc;
 
 use super::{
-    LeaderlessMessage, LeaderlessReplica, Placement, ReplicaContext, ReplicaOutput, Store, is_purgeable,
-    replica::HeldBackVersion, replica_of,
+    LeaderlessMessage, LeaderlessReplica, Placement, ReplicaContext, ReplicaOutput, Store,
+    replica::HeldBackVersion, replica_of, tombstones::is_purgeable,
 };
 use crate::{
     action::ClusterSettings,

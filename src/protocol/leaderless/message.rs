@@ -243,14 +243,6 @@ impl DigestComparison {
         self.len() == 0
     }
 
-    /// True if its receiver can tell from it which keys differ.
-    pub fn is_last(&self) -> bool {
-        match self.digests {
-            Digests::Keys(_) => true,
-            Digests::Nodes { depth, level, .. } => level == depth,
-        }
-    }
-
     /// True for the first step of a comparison of trees.
     pub fn is_root(&self) -> bool {
         matches!(self.digests, Digests::Nodes { level: 0, .. })

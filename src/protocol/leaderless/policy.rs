@@ -73,6 +73,13 @@ impl ProtocolPolicy for LeaderlessPolicy {
     fn drops_expired_requests(&self) -> bool {
         self.late == LateRequests::Drop
     }
+
+    /// Others may still pass on the last heartbeat of a silent replica, so its silence begins later.
+    fn reaction_time(&self) -> SimDuration {
+        let silence =
+            self.failure_detector.map_or(0, |rules| rules.timeout.0.saturating_add(rules.gossip_every.0));
+        SimDuration(silence.saturating_mul(2))
+    }
 }
 
 /// Which replicas a read asks.

@@ -1,42 +1,51 @@
-//! Quiescence of leaderless replication: can any replica's data still change?
+//! Data on its way, held back, or kept for others: would any replica store it?
+//!
+//! The ledger asks this about single writes at every step, also while clients write. Its answer must allow for later
+//! commands, such as a restart or a thaw. A look-ahead can do neither.
 
 use crate::{
-    action::{AntiEntropy, DigestKind},
     base::{KeyId, NodeId},
-    data::KeyState,
-    protocol::{Replica, is_purgeable, leaderless::SyncDirection},
-    sim::{NodeStatus, Simulation},
+    data::{KeyState, Version},
+    protocol::{
+        ProtocolMessage, Replica,
+        leaderless::{LeaderlessMessage as Message, tombstones::is_purgeable},
+    },
+    sim::{NetworkMessage, Simulation},
 };
 
-mod pending_updates;
-mod reads;
-
-pub(crate) use pending_updates::brings_new_data;
-
-/// True if no replica's data can change any more without a new command.
-pub(crate) fn settled(run: &Simulation) -> bool {
-    !run.gossip_may_change_data()
-        && !run.retransmissions_may_change_data()
-        && !run.hints_may_change_data()
-        && !run.handoff_may_change_data()
-        && !run.purges_may_resurrect()
-        && !run.reads_may_change_data()
+/// True if `message` has data for a replica that lacks it, or asks for a write. `is_new` decides whether a replica
+/// would store a state.
+pub(crate) fn brings_new_data(
+    run: &Simulation,
+    (_, to): (NodeId, NodeId),
+    message: &Message,
+    is_new: impl Fn(NodeId, KeyId, &KeyState) -> bool,
+) -> bool {
+    let are_new = |contents: &[(KeyId, KeyState)]| {
+        contents.iter().any(|(key, held)| is_new(to, *key, held)) || run.are_new_together(to, contents)
+    };
+    match message {
+        Message::Write { key, held, instead_of: Some(target), .. } => {
+            is_new(*target, *key, held) && run.can_reach(to, *target)
+        }
+        Message::Write { key, held, instead_of: None, .. }
+        | Message::Hint { key, held, .. }
+        | Message::Repair { key, held, .. } => is_new(to, *key, held),
+        Message::Forward(request) => !request.is_read(),
+        Message::SyncReply { contents, .. } => are_new(contents),
+        Message::Sync { exchange, contents, .. } => exchange.pushes() && are_new(contents),
+        Message::Compare(_)
+        | Message::WriteAck { .. }
+        | Message::Read { .. }
+        | Message::ReadReply { .. }
+        | Message::HintAck { .. }
+        | Message::Digest { .. }
+        | Message::RepairAck { .. }
+        | Message::ForwardReply { .. } => false,
+    }
 }
 
 impl Simulation {
-    pub(crate) fn replica_at(&self, node: NodeId) -> &Replica {
-        &self.nodes()[node.index()].replica
-    }
-
-    fn replicas_up(&self) -> impl Iterator<Item = &Replica> {
-        self.nodes().iter().filter(|node| node.status == NodeStatus::Up).map(|node| &node.replica)
-    }
-
-    /// True if the two replicas hold different data.
-    pub(crate) fn differ(&self, a: NodeId, b: NodeId) -> bool {
-        self.replica_at(a).digest() != self.replica_at(b).digest()
-    }
-
     /// True if `node` would store anything of `held`, with the dependencies that it has now.
     pub(crate) fn is_new_to(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
         let placement = self.placement();
@@ -46,12 +55,7 @@ impl Simulation {
         }
     }
 
-    /// As [`Self::is_new_to`], once all dependencies of `held` have come.
-    pub(crate) fn is_eventually_new_to(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
-        self.placement().is_owner(node, key) && self.would_store(node, key, held)
-    }
-
-    pub(crate) fn would_store(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
+    fn would_store(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
         let conflicts = self.settings().conflict_resolution(key);
         if self.held(node, key).is_empty() && is_purgeable(held, self.clock(node), self.settings()) {
             return false;
@@ -59,79 +63,119 @@ impl Simulation {
         self.held(node, key).would_store(held, conflicts)
     }
 
-    /// True if `to` would store anything that `from` holds.
-    pub(crate) fn lacks_data_of(&self, to: NodeId, from: NodeId) -> bool {
-        self.differ(to, from)
-            && (self.key_ids().any(|key| self.is_new_to(to, key, self.held(from, key)))
-                || self.are_new_together(to, &self.contents_of(from)))
+    /// True if `node` would store any of these states if it received all of them.
+    fn are_new_together(&self, node: NodeId, contents: &[(KeyId, KeyState)]) -> bool {
+        let replica = self.replica_at(node);
+        let coming = contents.iter().map(|(key, held)| (*key, held)).chain(replica.leaderless().held_back());
+        let ready = replica.store().deliverable_together(coming, self.placement(), self.settings());
+        ready.iter().any(|(key, held)| self.would_store(node, *key, held))
     }
 
-    /// True if a coordinator will send a write again to a replica that lacks it.
-    fn retransmissions_may_change_data(&self) -> bool {
-        let is_useful = |from: NodeId, (to, key, held): (NodeId, KeyId, &KeyState)| {
-            self.reaches(from, to) && self.is_new_to(to, key, held)
-        };
-        self.retransmits()
-            && self.replicas_up().any(|replica| {
-                replica.leaderless().unacknowledged_writes().any(|write| is_useful(replica.id, write))
-            })
-    }
-
-    /// True if purging a tombstone may bring an older value back: from another replica, a write that is sent
-    /// again, or a hint.
-    fn purges_may_resurrect(&self) -> bool {
-        if self.settings().protocol.tombstones().is_none() {
-            return false;
-        }
-        let is_older = |held: &KeyState| !held.is_empty() && !held.is_deletion();
-        let gossips = self.settings().anti_entropy.is_some();
-        let revives = |from: NodeId, node: NodeId, key: KeyId| {
-            let replica = self.replica_at(from).leaderless();
-            let is_kept =
-                |(to, k, held): (NodeId, KeyId, &KeyState)| to == node && k == key && is_older(held);
-            let sends = self.retransmits() && replica.unacknowledged_writes().any(is_kept)
-                || replica.hints().any(is_kept)
-                || self.stores_hints() && replica.potential_hints().any(is_kept);
-            sends && self.can_reach(from, node)
-                || gossips
-                    && is_older(self.held(from, key))
-                    && (self.can_reach(from, node) || self.can_reach(node, from))
-        };
+    /// True if a replica has a read that may repair others, or keeps data for a reachable replica that holds
+    /// something else.
+    pub(crate) fn has_pending_deliveries(&self) -> bool {
         self.node_ids().filter(|node| self.is_up(*node)).any(|node| {
-            self.key_ids().any(|key| {
-                self.placement().is_owner(node, key)
-                    && self.held(node, key).is_deletion()
-                    && self.node_ids().any(|from| from != node && revives(from, node, key))
-            })
+            let state = self.replica_at(node).leaderless();
+            let mut kept = state.hints().chain(state.potential_hints()).chain(state.unacknowledged_writes());
+            state.repairing_reads(&self.settings().protocol).next().is_some()
+                || kept.any(|(to, key, held)| {
+                    self.can_reach(node, to) && held.digest() != self.held(to, key).digest()
+                })
         })
     }
 
     /// True if a replica holds a tombstone that it will purge some day.
     pub fn will_purge(&self) -> bool {
         let has_tombstone =
-            |held: &KeyState| held.all_versions().iter().any(|version| version.value.is_tombstone());
+            |node, key| self.held(node, key).all_versions().iter().any(|it| it.value.is_tombstone());
         self.settings().protocol.tombstones().is_some()
-            && self.replicas_up().any(|replica| self.key_ids().any(|key| has_tombstone(replica.held(key))))
+            && self
+                .node_ids()
+                .any(|node| self.is_up(node) && self.key_ids().any(|key| has_tombstone(node, key)))
     }
 
-    fn retransmits(&self) -> bool {
-        self.settings().protocol.retransmit().is_some()
-    }
-
-    /// True if a round of anti-entropy may find data that one of its two sides lacks.
-    fn gossip_may_change_data(&self) -> bool {
-        let Some(AntiEntropy { style, digest, .. }) = self.settings().anti_entropy else { return false };
-        let exchange = SyncDirection::of(style);
-        let changes_data = |opener: NodeId, peer: NodeId| {
-            let is_answered = self.reaches(peer, opener);
-            self.differ(opener, peer)
-                && self.reaches(opener, peer)
-                && (digest == DigestKind::Full || is_answered)
-                && (exchange.pushes() && self.lacks_data_of(peer, opener)
-                    || exchange.pulls() && is_answered && self.lacks_data_of(opener, peer))
+    /// True if `write` can still reach a replica that would take it: in a message, held or waiting at a
+    /// frozen replica included; in a write or hint that a replica will send; or held back until its
+    /// dependencies come. Anti-entropy does not count.
+    pub fn may_still_spread(&self, write: &Version) -> bool {
+        let rules = &self.settings().protocol;
+        // As `is_new_to`, once all dependencies have come.
+        let is_new =
+            |node, key, held: &KeyState| self.is_owner(node, key) && self.would_store(node, key, held);
+        let spreads = |message: &NetworkMessage| match &message.body {
+            _ if !message.carries_write(write) => false,
+            // The receiver will keep this write as a hint. Its target may be down for now.
+            ProtocolMessage::Leaderless(Message::Write { key, held, instead_of: Some(target), .. }) => {
+                is_new(*target, *key, held)
+            }
+            // An exchange of many keys may bring new data, and still be too late for this write.
+            ProtocolMessage::Leaderless(
+                Message::Sync { contents, .. } | Message::SyncReply { contents, .. },
+            ) if self
+                .held(message.to, write.key)
+                .reflects(write, self.settings().conflict_resolution(write.key)) =>
+            {
+                contents.iter().any(|(key, held)| *key == write.key && is_new(message.to, *key, held))
+            }
+            _ => self.brings_new_data(message, is_new),
         };
-        self.node_ids()
-            .filter(|opener| self.is_up(*opener))
-            .any(|opener| self.node_ids().any(|peer| peer != opener && changes_data(opener, peer)))
+        let keeps = |replica: &Replica| {
+            let state = replica.leaderless();
+            let waiting = state.held_back().map(|(key, held)| (replica.id, key, held));
+            let again = state.unacknowledged_writes().filter(|_| rules.retransmit().is_some());
+            let hints = state.potential_hints().filter(|_| rules.hints().is_some());
+            waiting
+                .chain(again)
+                .chain(hints)
+                .any(|(to, key, held)| held.contains(write) && is_new(to, key, held))
+        };
+        let mut on_their_way = self.carriers(write).chain(self.held_messages());
+        on_their_way.any(|message| !message.lost && spreads(message))
+            || self.nodes().iter().any(|node| keeps(&node.replica) || node.inbox.iter().any(spreads))
+            || self.read_may_restore(write)
+    }
+
+    /// True if a pending read has found `write`, or will, and may pass it on to a replica that lacks it.
+    fn read_may_restore(&self, write: &Version) -> bool {
+        let rules = &self.settings().protocol;
+        let is_useful = |held: &KeyState| {
+            held.contains(write) && self.owners(write.key).any(|node| self.is_new_to(node, write.key, held))
+        };
+        let repairs = |node: NodeId| {
+            rules.has_read_repair()
+                || self.replica_at(node).leaderless().repairing_reads(rules).next().is_some()
+        };
+        let brings_write = |message: &NetworkMessage| {
+            let ProtocolMessage::Leaderless(Message::ReadReply { held, .. }) = &message.body else {
+                return false;
+            };
+            !message.lost && is_useful(held) && repairs(message.to)
+        };
+        self.carriers(write).chain(self.held_messages()).any(brings_write)
+            || self.nodes().iter().any(|node| {
+                let mut reads = node.replica.leaderless().repairing_reads(rules);
+                node.inbox.iter().any(brings_write)
+                    || reads.any(|(key, found)| key == write.key && is_useful(found))
+            })
+    }
+
+    /// True if a hint is older than the grace of tombstones. Its holder will delete it.
+    fn is_hint_expired(&self, holder: &Replica, target: NodeId, key: KeyId) -> bool {
+        let rules = self.settings().protocol.tombstones();
+        rules
+            .zip(holder.leaderless().hint_since(target, key))
+            .is_some_and(|(rules, since)| self.monotonic().0.saturating_sub(since.0) >= rules.gc_grace.0)
+    }
+
+    /// True if a replica keeps `write` as a hint for a target that lacks it. The holder may be down.
+    pub fn is_hinted(&self, write: &Version) -> bool {
+        self.nodes().iter().any(|node| {
+            node.replica.leaderless().hints().any(|(to, key, held)| {
+                key == write.key
+                    && held.contains(write)
+                    && self.is_new_to(to, key, held)
+                    && !self.is_hint_expired(&node.replica, to, key)
+            })
+        })
     }
 }

@@ -306,13 +306,13 @@ impl LeaderlessReplica {
         ctx.send(to, LeaderlessMessage::Read { op, key, want: ReadKind::Contents, attempt: 0 });
     }
 
-    /// Pending reads that may still repair replicas under `rules`: key, replicas asked, and data found so
-    /// far. A read that has begun to repair continues even if the rule is turned off.
-    pub fn repairing_reads(&self, rules: &Protocol) -> impl Iterator<Item = (KeyId, &[NodeId], &KeyState)> {
+    /// Pending reads that may still repair replicas under `rules`: key, and data found so far. A
+    /// read that has begun to repair continues even if the rule is turned off.
+    pub fn repairing_reads(&self, rules: &Protocol) -> impl Iterator<Item = (KeyId, &KeyState)> {
         let all_repair = rules.has_read_repair();
         self.pending_reads.iter().filter_map(move |(_, read)| {
             let repairs = all_repair || matches!(read.stage, ReadStage::Repairing | ReadStage::Answered);
-            repairs.then_some((read.key, read.asked.as_slice(), &read.merged))
+            repairs.then_some((read.key, &read.merged))
         })
     }
 }

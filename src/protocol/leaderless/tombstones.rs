@@ -31,7 +31,7 @@ use crate::{
 };
 
 /// True if `held` is a single tombstone older than the grace by this clock.
-pub fn is_purgeable(held: &KeyState, clock: LocalTime, settings: &ClusterSettings) -> bool {
+pub(super) fn is_purgeable(held: &KeyState, clock: LocalTime, settings: &ClusterSettings) -> bool {
     let rules = settings.protocol.tombstones();
     let (Some(rules), KeyState::One(version)) = (rules, held) else { return false };
     let grace = i64::try_from(rules.gc_grace.0).unwrap_or(i64::MAX);

@@ -29,19 +29,6 @@ use super::{
 };
 
 impl ReplicaSetMember {
-    /// The members that voted for this one in the present term; none if it is no candidate.
-    pub fn votes(&self) -> &[NodeId] {
-        match &self.election.votes {
-            Some((term, votes)) if *term == self.term => votes,
-            Some(_) | None => &[],
-        }
-    }
-
-    /// True if the member has asked for pre-votes, and has heard of no primary since.
-    pub fn asks_for_votes(&self) -> bool {
-        !self.is_primary() && self.election.pre_votes.is_some()
-    }
-
     pub(super) fn note_primary_alive(&mut self, ctx: &MemberContext) {
         self.election.last_heard = ctx.now();
         self.election.pre_votes = None;

@@ -19,11 +19,6 @@ use super::{
 };
 
 impl ReplicaSetMember {
-    /// True if this primary copies its data for a replica.
-    pub(super) fn has_running_resync(&self) -> bool {
-        !self.running_resyncs.is_empty()
-    }
-
     /// A replica needs all data. It repeats its request until it has them.
     pub(super) fn request_full_resync(
         &mut self,

@@ -322,8 +322,18 @@ impl ProtocolPolicy for PrimaryPolicy {
         self.durability
     }
 
-    fn can_prove_quiescence(&self) -> bool {
-        false
+    fn reaction_time(&self) -> SimDuration {
+        let failover = match &self.failover {
+            FailoverMode::Manual => 0,
+            // Monitors also wait before another attempt, and before they demote an old primary.
+            FailoverMode::Monitors(monitors) => monitors.down_after.0.saturating_add(SimDuration::secs(25).0),
+            // The primary steps down, then a member stands.
+            FailoverMode::Members { timeout } => timeout.0.saturating_mul(2),
+        };
+        // A leader asks the members of another region one after another, each after some time.
+        let members = self.groups.iter().map(|group| group.members.len() as u64).max().unwrap_or(0);
+        let periods = if self.regions.is_some() { members + 7 } else { 3 };
+        SimDuration(failover.saturating_add(self.ack_every.0.saturating_mul(periods)))
     }
 }
 

@@ -15,11 +15,10 @@ use crate::{
     sim::{NetworkMessage, Simulation},
 };
 
+mod elections;
 mod regions;
-mod settled;
 
 pub use regions::{RegionView, UpstreamView};
-pub(crate) use settled::settled;
 
 /// One member of a replica set at one instant.
 #[derive(Debug, Clone, PartialEq, Eq)]

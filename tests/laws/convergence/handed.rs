@@ -120,7 +120,7 @@ fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
             let mut moves = quiet(&plan.scenario, Probability::percent(20));
             moves.push(Move::Advance(SimDuration::secs(60)));
             run_on(&mut simulation, &moves, |_, new| new.iter().for_each(&mut note));
-            prop_assert!(!simulation.has_useful_hint());
+            prop_assert!(!versions.values().any(|version| simulation.is_hinted(version)));
             for (target, key, write) in hinted {
                 let Some(version) = versions.get(&write) else { continue };
                 kept.set(kept.get() + 1);

@@ -1,0 +1,62 @@
+//! The answers of the last look-aheads, kept until the run leaves their range or a command comes.
+
+use std::{
+    fmt,
+    sync::{Mutex, PoisonError},
+};
+
+use crate::base::RunPosition;
+
+/// The kind of change that a look-ahead searches for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum AwaitedChange {
+    /// A replica stores or discards a write.
+    Data,
+    /// A role, a belief or a hint changes.
+    Status,
+}
+
+/// The answer of one look-ahead.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct ChangeForecast {
+    /// False only if the change never comes without a command.
+    pub(super) may_come: bool,
+    /// A new look-ahead gives the same answer before this step and before this time.
+    pub(super) valid_before: RunPosition,
+}
+
+/// One forecast for each [`AwaitedChange`]. A clone starts empty.
+#[derive(Default)]
+pub(super) struct ForecastCache(Mutex<[ChangeForecast; 2]>);
+
+impl ForecastCache {
+    pub(super) fn may_come(
+        &self,
+        awaited: AwaitedChange,
+        now: RunPosition,
+        look_ahead: impl FnOnce() -> ChangeForecast,
+    ) -> bool {
+        let forecast = &mut self.0.lock().unwrap_or_else(PoisonError::into_inner)[awaited as usize];
+        if now.step >= forecast.valid_before.step || now.at >= forecast.valid_before.at {
+            *forecast = look_ahead();
+        }
+        forecast.may_come
+    }
+
+    pub(super) fn clear(&mut self) {
+        *self = Self::default();
+    }
+}
+
+impl Clone for ForecastCache {
+    fn clone(&self) -> Self {
+        Self::default()
+    }
+}
+
+impl fmt::Debug for ForecastCache {
+    /// Prints the same whatever was asked.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("ForecastCache")
+    }
+}

@@ -1,0 +1,138 @@
+//! A bounded copy of the run tells whether anything will still happen. Its answer depends on the run alone, and
+//! allows for changes beyond its bound.
+
+use std::cell::Cell;
+
+use laggard::{
+    action::{
+        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel, DigestKind,
+        FailureDetectorRules, HealTarget, HintRules, KeyOperation, TombstoneRules,
+    },
+    base::{ClientId, KeyId, NodeId, Probability, SimDuration},
+    data::Value,
+    net::{LinkChange, LinkSelector, PartitionShape},
+    scenario::Scenario,
+    sim::{EventKind, Simulation},
+};
+use proptest::prelude::*;
+
+use crate::{
+    generate::{Move, durable, for_plans, run, run_on},
+    schedule::{isolate, millis, plan_of, write},
+};
+
+fn with_push_gossip(every: SimDuration) -> Scenario {
+    let mut scenario = Scenario::with_replicas(3);
+    let (style, digest) = (AntiEntropyMode::Push, DigestKind::Full);
+    scenario.settings.anti_entropy = Some(AntiEntropy { every, style, fan_out: 1, digest });
+    scenario
+}
+
+fn after(scenario: Scenario, moves: Vec<Move>) -> Simulation {
+    run(&plan_of(scenario, moves), |_, _| ())
+}
+
+/// Replica 2 has missed a write, and is still isolated.
+fn missed_write() -> Vec<Move> {
+    vec![isolate(2), Move::Give(write(0, "jam", ConsistencyLevel::One)), millis(6_000)]
+}
+
+/// A clone remembers no earlier answer.
+#[test]
+fn earlier_questions_do_not_change_the_answer() {
+    for_plans(60, 7_950, 25, |mut plan| {
+        plan.scenario.workload = None;
+        let answers = |simulation: &Simulation| (simulation.settled(), simulation.status_may_change());
+        let mut differs_at = None;
+        run(&plan, |simulation, _| {
+            let position = simulation.position();
+            if position.step % 7 == 0 && answers(simulation) != answers(&simulation.clone()) {
+                differs_at.get_or_insert(position);
+            }
+        });
+        prop_assert_eq!(differs_at, None);
+        Ok(())
+    });
+}
+
+/// Without tombstones, which let hints expire days later, and without the false suspicions of a failure detector.
+#[test]
+fn hints_stay_as_they_are_once_no_status_may_change() {
+    let seen = Cell::new((0, 0));
+    for_plans(600, 7_951, 40, |plan| {
+        let mut plan = durable(plan);
+        plan.scenario.workload = None;
+        let mut simulation = run(&plan, |_, _| ());
+        let rules = &simulation.settings().protocol;
+        if rules.hints().is_none() || rules.failure_detector().is_some() {
+            return Ok(());
+        }
+        let may_change = simulation.status_may_change();
+        seen.set((seen.get().0 + u32::from(may_change), seen.get().1 + u32::from(!may_change)));
+        let mut has_changed = false;
+        run_on(&mut simulation, &[millis(300_000)], |_, facts| {
+            has_changed |= facts.iter().any(|fact| {
+                matches!(fact.kind, EventKind::HintStored { .. } | EventKind::HintDelivered { .. })
+            });
+        });
+        prop_assert!(may_change || !has_changed);
+        Ok(())
+    });
+    assert!(seen.get().0 > 10 && seen.get().1 > 10, "{seen:?}");
+}
+
+#[test]
+fn gossip_gets_through_some_day_unless_all_messages_are_lost() {
+    for (percent, is_settled) in [(99, false), (100, true)] {
+        let change = LinkChange::Loss(Probability::percent(percent));
+        let lossy = [Command::SetLink { scope: LinkSelector::All, change }, Command::Heal(HealTarget::All)];
+        let mut moves = missed_write();
+        moves.extend(lossy.map(Move::Give));
+        let simulation = after(with_push_gossip(SimDuration::secs(3_600)), moves);
+        assert_eq!((simulation.converged(), simulation.settled()), (false, is_settled), "{percent} % loss");
+    }
+}
+
+/// Only the holder of a hint can bring the write, in two hours. Heartbeats use up the steps long before that.
+#[test]
+fn a_copy_that_runs_out_of_steps_does_not_say_settled() {
+    let mut scenario = Scenario::with_replicas(3);
+    let rules = scenario.settings.leaderless_mut().expect("leaderless");
+    rules.hints = Some(HintRules { replay_every: SimDuration::secs(3_600), ..HintRules::default() });
+    rules.failure_detector =
+        Some(FailureDetectorRules { timeout: SimDuration::secs(10), gossip_every: SimDuration::millis(100) });
+    let mut simulation = after(scenario, missed_write());
+    assert!(simulation.settled(), "the partition stands");
+    run_on(&mut simulation, &[Move::Give(Command::Heal(HealTarget::All))], |_, _| ());
+    assert!(!simulation.settled());
+    run_on(&mut simulation, &[millis(7_300_000)], |_, _| ());
+    assert!(simulation.converged() && simulation.settled());
+}
+
+/// Replica 2 can send its old value, but never receives the tombstone.
+#[test]
+fn a_value_that_resurrects_in_ten_days_is_foreseen() {
+    for tombstones in [None, Some(TombstoneRules::default())] {
+        let mut scenario = with_push_gossip(SimDuration::secs(1));
+        scenario.initial = vec![(KeyId(0), Value::text("old"))];
+        scenario.settings.leaderless_mut().expect("leaderless").tombstones = tombstones;
+        let cut = |from| {
+            let shape = PartitionShape::OneWay { from: NodeId(from), to: NodeId(2) };
+            Move::Give(Command::Partition { name: None, shape })
+        };
+        let delete = Command::Submit(ClientOperation {
+            client: ClientId(0),
+            node: Some(NodeId(0)),
+            key: KeyId(0),
+            action: KeyOperation::Write {
+                value: Value::Tombstone,
+                context: CausalContext::Last,
+                stamp: None,
+            },
+            level: None,
+            wait: None,
+        });
+        let simulation = after(scenario, vec![cut(0), cut(1), Move::Give(delete), millis(10_000)]);
+        assert_eq!(simulation.settled(), tombstones.is_none());
+    }
+}
