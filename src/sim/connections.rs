@@ -4,11 +4,25 @@
 
 use std::iter;
 
-use super::{
-    DropReason, Simulation,
-    message::{NetworkMessage, StalledConnection},
+use super::message::NetworkMessage;
+use crate::{
+    base::{NodeId, SimDuration, SimTime},
+    net::ActivePartitions,
 };
-use crate::base::{PartitionId, SimDuration, SimTime};
+
+/// The TCP connections that a partition holds up.
+#[derive(Debug, Clone, Default)]
+pub(super) struct StalledConnections(Vec<StalledConnection>);
+
+/// One direction of a TCP connection with packets to send again.
+#[derive(Debug, Clone)]
+struct StalledConnection {
+    link: (NodeId, NodeId),
+    since: SimTime,
+    /// The times of the last and of the next retransmission.
+    last: SimTime,
+    next: SimTime,
+}
 
 /// The time before the first retransmission; it doubles each time (Linux: `TCP_RTO_MIN` is 200 ms, plus the
 /// round trip). Checked against SEMANTICS §2.
@@ -23,59 +37,60 @@ impl StalledConnection {
     }
 }
 
-impl Simulation {
-    /// Drops a message at a partition. If it carries writes and its connection survives, TCP sends it again.
-    pub(super) fn on_partition(&mut self, message: &NetworkMessage, partition: PartitionId) {
-        self.record_drop(message, DropReason::Partition(partition));
-        let Some(patience) = self.settings.protocol.connection_timeout() else { return };
-        if !message.body.is_streamed() {
-            return;
-        }
-        let (now, link) = (self.now, (message.from, message.to));
-        let known = self
-            .stalled_connections
-            .iter()
-            .position(|stuck| stuck.link == link)
-            .map(|place| self.stalled_connections.remove(place));
-        let since = known.map_or(now, |stuck| stuck.since);
+impl StalledConnections {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// The stalled connection on which this message travels.
+    fn index_of(&self, message: &NetworkMessage) -> Option<usize> {
+        let link = (message.from, message.to);
+        self.0.iter().position(|stalled| stalled.link == link).filter(|_| message.body.is_streamed())
+    }
+
+    /// A partition has dropped a streamed message. Returns the time of the next retransmission; `None` if the connection
+    /// has stalled for longer than `patience`.
+    pub(super) fn stall(
+        &mut self,
+        message: &NetworkMessage,
+        now: SimTime,
+        patience: SimDuration,
+    ) -> Option<SimTime> {
+        let since = self.index_of(message).map_or(now, |index| self.0.remove(index).since);
         if now.since(since) > patience {
-            return;
+            return None;
         }
         let next = StalledConnection::next_retry(since, now);
-        self.stalled_connections.push(StalledConnection { link, since, last: now, next });
-        if message.label.carries.is_some() {
-            self.dispatch(NetworkMessage { lost: false, ..message.clone() }, next);
-        }
+        self.0.push(StalledConnection { link: (message.from, message.to), since, last: now, next });
+        Some(next)
     }
 
     /// True if a partition holds this message up, and it is due at the next retransmission.
-    pub(super) fn will_be_retried(&self, message: &NetworkMessage, due: SimTime) -> bool {
-        let link = (message.from, message.to);
-        message.body.is_streamed()
-            && self.stalled_connections.iter().any(|stuck| stuck.link == link && stuck.next == due)
+    pub(super) fn will_retry(&self, message: &NetworkMessage, due: SimTime) -> bool {
+        self.index_of(message).is_some_and(|index| self.0[index].next == due)
     }
 
     /// The time at which TCP sends a message again that would arrive now: because earlier ones of its
     /// connection come first, or because the partition that holds it up still exists.
-    pub(super) fn retry_time(&mut self, message: &NetworkMessage) -> Option<SimTime> {
-        let (link, now) = ((message.from, message.to), self.now);
-        let place = self.stalled_connections.iter().position(|stuck| stuck.link == link)?;
-        if !message.body.is_streamed() {
-            return None;
-        }
-        let patience = self.settings.protocol.connection_timeout()?;
-        let stuck = &mut self.stalled_connections[place];
-        if self.partitions.blocks(message.from, message.to) {
-            if stuck.next == now {
-                (stuck.last, stuck.next) = (now, StalledConnection::next_retry(stuck.since, now));
+    pub(super) fn retry_time(
+        &mut self,
+        message: &NetworkMessage,
+        (now, patience): (SimTime, SimDuration),
+        partitions: &ActivePartitions,
+    ) -> Option<SimTime> {
+        let index = self.index_of(message)?;
+        let stalled = &mut self.0[index];
+        if partitions.blocks(message.from, message.to) {
+            if stalled.next == now {
+                (stalled.last, stalled.next) = (now, StalledConnection::next_retry(stalled.since, now));
             }
             let is_tried_again =
-                stuck.last == now && message.sent < now && now.since(stuck.since) <= patience;
-            return is_tried_again.then_some(stuck.next);
+                stalled.last == now && message.sent < now && now.since(stalled.since) <= patience;
+            return is_tried_again.then_some(stalled.next);
         }
-        let next = stuck.next;
+        let next = stalled.next;
         if next <= now {
-            self.stalled_connections.remove(place);
+            self.0.remove(index);
         }
         (next > now).then_some(next)
     }

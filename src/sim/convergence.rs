@@ -90,10 +90,11 @@ impl Simulation {
                 || arriving().any(|message| message.label.kind.is_gossip())
         };
         // A write that has its version only waits for acknowledgements.
-        self.open.iter().all(|(_, open)| open.version.is_some())
-            && !arriving().any(has_data)
-            && !self.has_pending_deliveries()
-            && !(replicas_compare() && self.connected_replicas_differ())
+        let has_data_to_move = self.open.iter().any(|(_, open)| open.version.is_none())
+            || arriving().any(has_data)
+            || self.has_pending_deliveries()
+            || replicas_compare() && self.connected_replicas_differ();
+        !has_data_to_move
     }
 
     /// True if both processes run, and messages from `from` can arrive at `to`, sooner or later.

@@ -55,16 +55,6 @@ pub(super) struct HeldMessage {
     pub(super) message: NetworkMessage,
 }
 
-/// One direction of a TCP connection with packets to send again.
-#[derive(Debug, Clone)]
-pub(super) struct StalledConnection {
-    pub(super) link: (NodeId, NodeId),
-    pub(super) since: SimTime,
-    /// The times of the last and of the next retransmission.
-    pub(super) last: SimTime,
-    pub(super) next: SimTime,
-}
-
 /// Knowledge is tracked for this many keys.
 pub(super) const MAX_TRACKED_KEYS: usize = 64;
 

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     action::MessageFault,
-    base::{MessageId, NodeId, SimTime},
+    base::{MessageId, NodeId, PartitionId, SimTime},
     net::{DeliveryPlan, MessageSeedKey},
     protocol::{MessageHeader, ProtocolMessage},
 };
@@ -84,7 +84,9 @@ impl Simulation {
 
     pub(super) fn on_arrival(&mut self, message: &NetworkMessage) {
         if !self.stalled_connections.is_empty()
-            && let Some(next) = self.retry_time(message)
+            && let Some(patience) = self.settings.protocol.connection_timeout()
+            && let Some(next) =
+                self.stalled_connections.retry_time(message, (self.now, patience), &self.partitions)
         {
             return self.schedule_arrival(next, || message.clone());
         }
@@ -112,6 +114,18 @@ impl Simulation {
                 self.record(EventKind::Queued { message: id, to });
             }
             None => self.deliver(message),
+        }
+    }
+
+    /// Drops a message at a partition. If it carries writes and its connection survives, TCP sends it again.
+    fn on_partition(&mut self, message: &NetworkMessage, partition: PartitionId) {
+        self.record_drop(message, DropReason::Partition(partition));
+        if message.body.is_streamed()
+            && let Some(patience) = self.settings.protocol.connection_timeout()
+            && let Some(next) = self.stalled_connections.stall(message, self.now, patience)
+            && message.label.carries.is_some()
+        {
+            self.dispatch(NetworkMessage { lost: false, ..message.clone() }, next);
         }
     }
 

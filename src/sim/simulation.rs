@@ -21,8 +21,9 @@ use super::injected_bug::InjectedBug;
 use super::{
     DisplayNames, EventKind, EventQueue, Fact,
     client::{ClientState, OpenOperation},
+    connections::StalledConnections,
     forecast::ForecastCache,
-    message::{HeldMessage, NetworkMessage, PeerLiveness, ReplicaKnowledge, StalledConnection},
+    message::{HeldMessage, NetworkMessage, PeerLiveness, ReplicaKnowledge},
     message_index::LazyMessageIndex,
     workload::WorkloadGenerator,
 };
@@ -41,8 +42,7 @@ pub struct Simulation {
     pub(super) message_index: LazyMessageIndex,
     pub(super) forecasts: ForecastCache,
     pub(super) held_messages: Vec<HeldMessage>,
-    /// TCP connections that a partition holds up.
-    pub(super) stalled_connections: Vec<StalledConnection>,
+    pub(super) stalled_connections: StalledConnections,
     pub(super) nodes: Vec<SimulatedNode>,
     /// The beliefs that all replicas share: a crash is known at once (it refuses connections), a partition or
     /// a freeze is only silence.
@@ -152,7 +152,7 @@ impl Simulation {
             message_index: LazyMessageIndex::default(),
             forecasts: ForecastCache::default(),
             held_messages: Vec::new(),
-            stalled_connections: Vec::new(),
+            stalled_connections: StalledConnections::default(),
             open: OperationTable::default(),
             next_op: OperationId(0),
             next_write: WriteId(0),

@@ -165,8 +165,8 @@ impl Simulation {
             return Some(BlockedBy::Loss);
         }
         // A replica that is down promises no further attempt.
-        let again =
-            self.will_be_retried(message, arrives) && self.status(message.from) != NodeStatus::Crashed;
+        let again = self.stalled_connections.will_retry(message, arrives)
+            && self.status(message.from) != NodeStatus::Crashed;
         let blocked_by = if again { BlockedBy::AwaitingRetry } else { BlockedBy::Partition };
         self.partitions.blocks(message.from, message.to).then_some(blocked_by)
     }

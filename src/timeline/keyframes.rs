@@ -74,7 +74,7 @@ pub(super) struct Keyframes {
     next: u64,
 }
 
-/// Steps between two fresh keyframes; for a state that weighs more, as many as it weighs.
+/// Steps between two fresh keyframes; for a large state, half as many as it weighs.
 pub(super) const INTERVAL: u64 = 1_024;
 const MAX_FRAMES: usize = 48;
 /// All frames together weigh at most this (some 25 MB), where that leaves [`MIN_FRAMES`].
@@ -106,7 +106,7 @@ impl Keyframes {
 
     #[inline(never)]
     fn is_due(&mut self, step: u64, state: &RunState) -> bool {
-        self.next = self.last + INTERVAL.max(state.weight());
+        self.next = self.last + INTERVAL.max(state.weight() / 2);
         step >= self.next
     }
 

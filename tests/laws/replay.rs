@@ -70,11 +70,11 @@ fn the_log_replayed_in_a_fresh_timeline_is_the_same_run() {
 #[test]
 fn a_replay_passes_every_moment_of_the_run_and_knows_no_later_command() {
     for_plans(60, 11, 60, |plan| {
-        let (mut live, line) = (start(&plan), played(&plan));
-        let mut again = line.restarted();
+        let (mut live, whole) = (start(&plan), played(&plan));
+        let mut again = whole.restarted();
         for step in &plan.moves {
             make(&mut live, step);
-            again.replay_to(&line, live.position());
+            again.replay_to(&whole, live.position());
             prop_assert_eq!((again.log(), again.end()), (live.log(), live.end()));
             prop_assert_eq!(picture(&again), picture(&live));
         }
