@@ -46,7 +46,11 @@ impl Protocol {
     }
 
     /// The number of answers that an operation at `node` waits for; `by_level` is the number of its level alone.
+    #[inline]
     pub fn required(&self, by_level: u16, operation: &ClientOperation, node: NodeId) -> u16 {
+        if self.has_no_leader() {
+            return by_level;
+        }
         // WAIT follows a write that has succeeded.
         let asks_one = self.has_single_responder()
             && (operation.action == KeyOperation::Read || operation.wait.is_some());

@@ -84,8 +84,7 @@ impl ClusterSettings {
 
     /// How concurrent versions of a key collapse. (Counters and sets always merge.)
     pub fn conflict_resolution(&self, key: KeyId) -> ConflictResolution {
-        let by_protocol = if self.leaderless().is_some() { None } else { self.protocol.conflicts() };
-        by_protocol.unwrap_or_else(|| match self.kind(key) {
+        self.protocol.conflicts().unwrap_or_else(|| match self.kind(key) {
             ValueKind::Register(conflicts) => conflicts,
             _ => self.conflicts,
         })

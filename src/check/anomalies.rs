@@ -118,10 +118,13 @@ impl Anomalies {
     pub(super) fn push(&mut self, note: AnomalyNote) {
         if self.newest.notes.len() == CHUNK {
             let mut next = AnomalyChunk::new(self.count + 1, Arc::clone(&self.newest.names));
-            next.notes.reserve_exact(CHUNK);
             if self.chunks.len() + 1 == MAX_CHUNKS {
-                self.chunks.pop_front();
+                // Takes over the memory of the oldest chunk, unless a copy of the log still has it.
+                let oldest = self.chunks.pop_front().and_then(Arc::into_inner);
+                next.notes = oldest.map(|chunk| chunk.notes).unwrap_or_default();
+                next.notes.clear();
             }
+            next.notes.reserve_exact(CHUNK);
             self.chunks.push_back(Arc::new(std::mem::replace(&mut self.newest, next)));
         }
         let (kind, newest) = (note.kind(), &mut self.newest);

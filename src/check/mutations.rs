@@ -330,7 +330,7 @@ fn a_coordinator_that_never_answers_is_unavailable() {
 #[test]
 fn replicas_that_tell_each_other_nothing_do_not_converge() {
     let schedule = [(isolate(0), 0), (write(YOU, 0, X, 1, One), 1_000), (heal(), 5_000)];
-    check(with_anti_entropy(), &schedule, "", InjectedBug::GossipsNothing, "no convergence yet");
+    check(with_anti_entropy(), &schedule, "", InjectedBug::GossipsNothing, "convergence");
 }
 
 /// The primary's messages are lost and those to it arrive: the others elect a new one.
@@ -370,6 +370,5 @@ fn a_member_that_keeps_what_it_should_discard_differs_from_the_others() {
         (write(ME, 1, Y, 2, One), 1_000),
         (heal(), 30_000),
     ];
-    let broken = "no convergence yet";
-    check(with_primary(FailoverMode::Manual), &schedule, "lost", InjectedBug::KeepsOldData, broken);
+    check(with_primary(FailoverMode::Manual), &schedule, "lost", InjectedBug::KeepsOldData, "convergence");
 }

@@ -77,10 +77,7 @@ impl Simulation {
             .level
             .unwrap_or_else(|| self.clients[client.index()].level(&request.action, &self.settings));
         let block_for = self.block_for(level, node);
-        let required = match self.settings.leaderless() {
-            Some(_) => block_for.count,
-            None => self.settings.protocol.required(block_for.count, &request, node),
-        };
+        let required = self.settings.protocol.required(block_for.count, &request, node);
         let action = SharedOperation::from(request.action);
         self.record_with(|| EventKind::Asked {
             op,

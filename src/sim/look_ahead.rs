@@ -64,7 +64,7 @@ impl Simulation {
 
     /// True if a replica's role, belief or hints may change without a command.
     pub fn status_may_change(&self) -> bool {
-        self.may_suspect_wrongly() || self.may_come(AwaitedChange::Status)
+        self.may_suspect_wrongly() || self.has_expiring_hint() || self.may_come(AwaitedChange::Status)
     }
 
     fn may_come(&self, awaited: AwaitedChange) -> bool {

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::policy::ProtocolPolicy;
 use crate::{
     action::variant_name::variant_name,
+    data::ConflictResolution,
     protocol::{
         leaderless::policy::{CoordinatorRule, LeaderlessPolicy, ReadRepair},
         primary::policy::{PrimaryAccess, ReadPreference},
@@ -21,6 +22,21 @@ macro_rules! protocols {
         #[derive(Debug, Clone, PartialEq)]
         pub enum Protocol {
             $($(#[$doc])* $protocol(type_in!(crate::protocol::$folder::policy, $($policy)+)),)*
+        }
+
+        /// The questions that every step asks, without a virtual call.
+        impl Protocol {
+            /// See [`ProtocolPolicy::has_no_leader`].
+            #[inline]
+            pub fn has_no_leader(&self) -> bool {
+                match self { $(Self::$protocol(policy) => policy.has_no_leader(),)* }
+            }
+
+            /// See [`ProtocolPolicy::conflicts`].
+            #[inline]
+            pub fn conflicts(&self) -> Option<ConflictResolution> {
+                match self { $(Self::$protocol(policy) => policy.conflicts(),)* }
+            }
         }
 
         impl Deref for Protocol {

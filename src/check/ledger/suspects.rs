@@ -43,7 +43,7 @@ impl LossSuspects {
         // A silent step may have changed anything. So may a message of another key, where keys travel together.
         if facts == 0
             || settings.anti_entropy.is_some()
-            || settings.leaderless().is_none()
+            || !settings.protocol.has_no_leader()
             || self.has_seen_dependencies
         {
             self.wake(None);

@@ -244,7 +244,7 @@ impl Recorder {
     ) {
         self.waiting = self.waiting.saturating_sub(1);
         let returned = self.point(at);
-        let of_equals = simulation.settings().leaderless().is_some();
+        let of_equals = simulation.settings().protocol.has_no_leader();
         let Some(operation) = self.find(op) else { return };
         operation.returned = Some(returned);
         operation.answer = Some(outcome.clone());

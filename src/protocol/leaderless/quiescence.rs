@@ -84,6 +84,12 @@ impl Simulation {
         })
     }
 
+    /// True if a replica keeps a hint that it will deliver or throw away some day. That day may be far beyond any look-ahead.
+    pub(crate) fn has_expiring_hint(&self) -> bool {
+        let has_hint = |node| self.is_up(node) && self.replica_at(node).leaderless().hints().next().is_some();
+        self.settings().protocol.tombstones().is_some() && self.node_ids().any(has_hint)
+    }
+
     /// True if a replica holds a tombstone that it will purge some day.
     pub fn will_purge(&self) -> bool {
         let has_tombstone =

@@ -17,7 +17,7 @@ use laggard::{
 use proptest::prelude::*;
 
 use crate::{
-    generate::{Move, durable, for_plans, run, run_on},
+    generate::{Move, for_plans, run, run_on},
     schedule::{isolate, millis, plan_of, write},
 };
 
@@ -55,12 +55,11 @@ fn earlier_questions_do_not_change_the_answer() {
     });
 }
 
-/// Without tombstones, which let hints expire days later, and without the false suspicions of a failure detector.
+/// Without the false suspicions of a failure detector.
 #[test]
 fn hints_stay_as_they_are_once_no_status_may_change() {
     let seen = Cell::new((0, 0));
-    for_plans(600, 7_951, 40, |plan| {
-        let mut plan = durable(plan);
+    for_plans(600, 7_951, 40, |mut plan| {
         plan.scenario.workload = None;
         let mut simulation = run(&plan, |_, _| ());
         let rules = &simulation.settings().protocol;
@@ -72,7 +71,8 @@ fn hints_stay_as_they_are_once_no_status_may_change() {
         let mut has_changed = false;
         run_on(&mut simulation, &[millis(300_000)], |_, facts| {
             has_changed |= facts.iter().any(|fact| {
-                matches!(fact.kind, EventKind::HintStored { .. } | EventKind::HintDelivered { .. })
+                use EventKind::{HintDelivered, HintExpired, HintStored};
+                matches!(fact.kind, HintStored { .. } | HintDelivered { .. } | HintExpired { .. })
             });
         });
         prop_assert!(may_change || !has_changed);
@@ -107,6 +107,17 @@ fn a_copy_that_runs_out_of_steps_does_not_say_settled() {
     assert!(!simulation.settled());
     run_on(&mut simulation, &[millis(7_300_000)], |_, _| ());
     assert!(simulation.converged() && simulation.settled());
+}
+
+#[test]
+fn a_hint_that_expires_in_ten_days_is_foreseen() {
+    for tombstones in [None, Some(TombstoneRules::default())] {
+        let mut scenario = Scenario::with_replicas(3);
+        let rules = scenario.settings.leaderless_mut().expect("leaderless");
+        (rules.hints, rules.tombstones) = (Some(HintRules::default()), tombstones);
+        let simulation = after(scenario, missed_write().into_iter().chain([millis(60_000)]).collect());
+        assert_eq!(simulation.status_may_change(), tombstones.is_some());
+    }
 }
 
 /// Replica 2 can send its old value, but never receives the tombstone.
