@@ -29,6 +29,8 @@ const CHECKPOINT_STEPS: u64 = 4_096;
 const CHECKPOINT_TIME: SimDuration = SimDuration::secs(1);
 /// The steps of a copy after its checkpoint: this many, and some more for each pending event.
 const STEP_BUDGET: (u64, u64) = (40_000, 16);
+/// The same for data under a leader. Its rounds are short, but every monitor probes every member throughout.
+const STEP_BUDGET_WITH_LEADER: u64 = 4_000_000;
 /// A hint needs two rounds: its holder closes the file, then sends it. So does a full resync: the delay, then the copy.
 const LUCKY_ROUNDS: usize = 3;
 /// A century in nanoseconds: longer than the grace of any tombstone.
@@ -108,8 +110,10 @@ impl Simulation {
 
     /// Runs this copy on from its checkpoint.
     fn finds_later_change(mut self, awaited: AwaitedChange) -> bool {
-        let last_step = self.step + STEP_BUDGET.0 + STEP_BUDGET.1 * self.queue.len() as u64;
         let is_data = awaited == AwaitedChange::Data;
+        let has_leader = !self.settings.protocol.has_no_leader();
+        let budget = if is_data && has_leader { STEP_BUDGET_WITH_LEADER } else { STEP_BUDGET.0 };
+        let last_step = self.step + budget + STEP_BUDGET.1 * self.queue.len() as u64;
         self.round_finds_change(awaited, last_step)
             || is_data && self.election_may_change_data()
             || is_data && self.will_purge() && self.after_purge().luck_finds_change(awaited, last_step)

@@ -248,6 +248,13 @@ fn the_order_of_writes_is_judged_after_a_lost_disk_under_a_wrong_clock_and_at_a_
 }
 
 #[test]
+fn the_probes_of_many_monitors_do_not_keep_a_run_from_settling() {
+    assert!(
+        play(case!("monitors-and-a-cut-link")).timeline.position().at < SimTime::ZERO + SimDuration::secs(1)
+    );
+}
+
+#[test]
 fn a_write_that_only_an_expired_hint_kept_is_not_blamed_on_a_disk() {
     let timeline = play(case!("ledger-never-stored")).timeline;
     let losses = timeline.ledger().losses(timeline.simulation());
