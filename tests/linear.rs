@@ -125,6 +125,13 @@ fn a_replica_takes_no_key_and_no_command_away_by_its_name() {
 }
 
 #[test]
+fn an_explanation_ends_with_its_key() {
+    let output =
+        told(command(&["sessions", "--linear"]), b"write x key=zz\nprevious-key\nwhy 2\ntell-back\n");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+}
+
+#[test]
 fn a_share_without_a_unit_is_refused_wherever_it_is_typed() {
     let lines = b"set loss 1\nL 0.05\nset duplication 1\nset loss 0\nset loss 5%\n";
     let told = String::from_utf8(told(command(&["--linear"]), lines).stdout).expect("UTF-8");

@@ -100,14 +100,14 @@ impl ActiveDiagnoses {
             Some(read) => narrator.read_explanation(&read, subject, findings),
             None => narrator.explanation(subject, findings),
         };
-        match (&self.subject, self.subject(timeline)) {
-            (Some((_, subject, diagnosis)), _) => explain(subject, diagnosis.findings()),
-            (None, Some(subject)) => {
-                let mut explanation = explain(&subject, &DiagnosisResult::default());
-                explanation.lines.push("Press Space to pause. Then I try what would help.".into());
-                explanation
-            }
-            (None, None) => Explanation::default(),
+        let Some(subject) = self.subject(timeline) else { return Explanation::default() };
+        let known = self.subject.as_ref().filter(|(_, about, _)| *about == subject);
+        let untried = DiagnosisResult::default();
+        let mut explanation =
+            explain(&subject, known.map_or(&untried, |(.., diagnosis)| diagnosis.findings()));
+        if self.subject.is_none() {
+            explanation.lines.push("Press Space to pause. Then I try what would help.".into());
         }
+        explanation
     }
 }
