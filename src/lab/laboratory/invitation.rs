@@ -27,18 +27,19 @@ impl Laboratory {
         self.invitation_at.filter(|_| self.is_newcomer()).map_or(until, |at| at.min(until))
     }
 
-    /// Stops the clock if the time of the invitation has come and a replica is stale.
+    /// Stops the clock and shows the written key, if the time of the invitation has come and a replica is stale.
     pub(super) fn check_invitation(&mut self) {
         let now = self.timeline.position().at;
         let is_due = self.invitation_at.take_if(|at| *at <= now) == Some(now) && self.is_newcomer();
-        let is_stale = |key| staleness(&self.timeline, key).iter().any(Option::is_some);
-        if is_due && is_stale(self.first_key()) {
+        let key = self.first_key();
+        if is_due && staleness(&self.timeline, key).iter().any(Option::is_some) {
+            (self.focus, self.focus_changes) = (key, self.focus_changes + 1);
             self.stop();
             self.notify(StatusMessage::WaitsForRead);
         }
     }
 
-    /// The key of the first command, which the screen showed then. If that command has none, the preset's key.
+    /// The key of the first command. If that command has none, the preset's key.
     fn first_key(&self) -> KeyId {
         match self.timeline.log().first().map(|logged| &logged.command) {
             Some(Command::Submit(operation)) => operation.key,

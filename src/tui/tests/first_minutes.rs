@@ -90,6 +90,17 @@ fn a_stale_read_of_a_script_stops_the_clock_once_unless_a_sentence_does() {
 }
 
 #[test]
+fn the_clock_waits_at_the_key_that_was_written() {
+    let mut scenario = preset("favorite-color", 1);
+    scenario.keys.push("size".into());
+    let mut stage = Stage::for_newcomer(scenario);
+    stage.keys("|Wbig key=size⏎||||||||");
+    assert_eq!(stage.snapshot().notification.message, Some(StatusMessage::WaitsForRead));
+    stage.keys("2r");
+    assert_eq!(stage.snapshot().tally.stale_reads, 1);
+}
+
+#[test]
 fn the_clock_waits_once_until_a_slow_user_has_read() {
     for seed in SEEDS {
         let mut fast = preset("favorite-color", seed);
