@@ -25,6 +25,9 @@ pub use crate::protocol::{
         ReadConcern, ReadConsistency, ReadPreference, RegionPolicy, RegionReplication, ReplicaSet,
         ReplicaWait, SingleWriteRegion, StalenessBound, majority,
     },
+    sql::policy::{
+        AdminOrder, AdminTask, SemiSyncMode, SqlDialect, SqlPolicy, StandbyNames, SynchronousCommit,
+    },
 };
 pub use client::{ClientChange, ClientPolicy, GuaranteeFallback, RoutingPolicy, SessionMechanism};
 pub use client_spec::ClientSpec;

@@ -9,7 +9,7 @@
 //! ```
 //!
 //! A protocol is one folder here and one row of `table.rs`: [`leaderless`] (all replicas are equals),
-//! [`primary`] (replica sets, and regions of them), [`chain`].
+//! [`primary`] (replica sets, and regions of them), [`chain`], [`sql`] (PostgreSQL and MariaDB).
 
 mod answer;
 pub mod chain;
@@ -25,6 +25,7 @@ pub mod primary;
 mod protocol_state;
 mod replica;
 mod replica_protocol;
+pub mod sql;
 mod store;
 pub(crate) mod table;
 

@@ -29,6 +29,7 @@ mod partitions;
 mod refusals;
 mod requests;
 mod settings;
+mod sql;
 mod status;
 mod text;
 mod writes;
@@ -56,6 +57,7 @@ pub use settings::{
     ANTI_ENTROPY_OFF, HAS_LEADER, HINTS_OFF, NO_LEADER, NO_PRIMARY, SET_BY_REGION, Setting, level_error_text,
     level_names, overlap_text, setting_meaning,
 };
+pub use sql::{fault_text, sql_dialect};
 pub use status::{ANOMALY_SEARCH_LIMIT, AwaitedEvent, StatusMessage};
 pub use text::{guarantee_text, values_text, versions_text};
 pub use writes::{WriteEnding, WriteFinding};

@@ -11,6 +11,7 @@
 //! The same scenario, seed and commands give the same facts, bit for bit. A clone is cheap, because the
 //! simulation keeps no history. It never reads a clock, a file or an environment.
 
+mod balancer;
 mod client;
 mod clients;
 mod command_check;
@@ -42,6 +43,7 @@ pub use crate::action::NodeStatus;
 pub use crate::protocol::{
     OperationOutcome,
     primary::quiescence::{MemberView, RegionView, UpstreamView},
+    sql::quiescence::{MonitoredLag, PatroniStatus, SqlServerView},
 };
 pub use command_error::CommandError;
 pub use convergence::ConvergenceBlocker;

@@ -16,9 +16,10 @@ use laggard::{
     action::{AntiEntropy, AntiEntropyMode, ClusterSettings, DigestKind},
     base::{KeyId, LocalTime, NodeId, Seed, SimDuration, WriteId},
     data::{ConflictResolution, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
+    net::{ActivePartitions, LatencyDistribution, LinkProfile, Network},
     protocol::{
         AdminCommand, Placement, ProtocolMessage, Replica, ReplicaInputs, ReplicaOutput, Topology,
-        chain::ChainMaster, leaderless::LeaderlessMessage,
+        chain::ChainMaster, leaderless::LeaderlessMessage, sql::LockStore,
     },
     scenario::Scenario,
 };
@@ -72,6 +73,9 @@ impl Cluster {
     ) -> Vec<(NodeId, ProtocolMessage)> {
         let mut next_write = WriteId(1);
         let mut around = ReplicaInputs {
+            etcd: &mut LockStore::default(),
+            partitions: &ActivePartitions::new(0),
+            network: &Network::new(0, LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::ZERO))),
             clock: LocalTime(0),
             placement: Placement::new(&self.topology, &self.scenario.settings),
             settings: &self.scenario.settings,

@@ -12,8 +12,8 @@ use crate::{
 };
 
 use super::{
-    ClientChange, ClientSpec, ConsistencyLevel, NodeFault, OperationKind, PromotionMethod, ReplicaWait,
-    SettingChange,
+    AdminOrder, ClientChange, ClientSpec, ConsistencyLevel, NodeFault, OperationKind, PromotionMethod,
+    ReplicaWait, SettingChange,
 };
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -48,6 +48,8 @@ pub enum Command {
     Repair(Option<NodeId>),
     /// Delivers, drops, duplicates, delays or holds one message in flight.
     Message { id: MessageId, fault: MessageFault },
+    /// An administrator acts on a SQL server.
+    Admin(NodeId, AdminOrder),
 }
 
 impl Command {
@@ -73,6 +75,7 @@ impl Command {
             Self::SetClient { .. } => "client rules",
             Self::Promote(..) => "promote",
             Self::Workload(_) => "workload",
+            Self::Admin(_, order) => order.task.name(),
         }
     }
 }

@@ -11,6 +11,7 @@ use crate::{
             SpeculationDelay, TombstoneRules,
         },
         primary::policy::{PrimaryPolicy, RegionPolicy, ReplicaSet},
+        sql::policy::SqlPolicy,
     },
 };
 
@@ -23,6 +24,8 @@ impl Protocol {
     pub fn has_setting(&self, setting: &SettingChange) -> bool {
         let group = match setting {
             SettingChange::Protocol(rule) => return rule.is_in(self),
+            SettingChange::StandbyNames(_) if !self.has_key("synchronous_standby_names") => return false,
+            SettingChange::Apply { .. } | SettingChange::StandbyNames(_) => SettingGroup::Standbys,
             SettingChange::LatencyPercent(_) | SettingChange::Timeout(_) => return true,
             SettingChange::Copies(_) => SettingGroup::Copies,
             SettingChange::WriteLevel(_)
@@ -41,6 +44,10 @@ impl Protocol {
             (Self::Leaderless(policy), SettingChange::Hints(rules)) => policy.hints = *rules,
             (Self::Primary(policy), SettingChange::MinReplicas(count)) => policy.min_replicas = *count,
             (Self::Primary(policy), SettingChange::MaxLag(lag)) => policy.max_lag = *lag,
+            (Self::Sql(policy), SettingChange::Apply { standby, delay }) => policy.set_apply(*standby, delay),
+            (Self::Sql(policy), SettingChange::StandbyNames(names)) => {
+                policy.postgres.standby_names = names.clone()
+            }
             _ => {}
         }
     }
@@ -59,7 +66,11 @@ impl Protocol {
 
     /// The replica set of `node`, which has one primary.
     pub fn group_of(&self, node: NodeId) -> Option<&ReplicaSet> {
-        if let Self::Primary(policy) = self { policy.group_of(node) } else { None }
+        match self {
+            Self::Primary(policy) => policy.group_of(node),
+            Self::Sql(policy) => Some(&policy.servers),
+            Self::Leaderless(_) | Self::Chain(_) => None,
+        }
     }
 
     fn as_leaderless(&self) -> Option<&LeaderlessPolicy> {
@@ -121,6 +132,12 @@ impl ClusterSettings {
     /// How several regions hold one table; `None` under another protocol.
     pub fn regions(&self) -> Option<&RegionPolicy> {
         self.primary()?.regions.as_ref()
+    }
+
+    /// The rules of PostgreSQL or MariaDB; `None` under another protocol.
+    #[inline]
+    pub fn sql(&self) -> Option<&SqlPolicy> {
+        if let Protocol::Sql(policy) = &self.protocol { Some(policy) } else { None }
     }
 
     /// The rules of a primary and its replicas; `None` under another protocol.

@@ -6,13 +6,14 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    base::{KeyId, SimDuration, ZoneId},
+    base::{KeyId, NodeId, SimDuration, ZoneId},
     data::{ClockKind, ConflictResolution, ValueKind},
+    net::LatencyDistribution,
 };
 
 use super::{
     AntiEntropy, ConsistencyLevel, CountedReplicas, HintRules, LevelError, OperationKind, Protocol,
-    ProtocolOption, RequiredResponses, quorum,
+    ProtocolOption, RequiredResponses, StandbyNames, quorum,
 };
 
 /// How the cluster replicates, as things stand.
@@ -153,7 +154,7 @@ impl ClusterSettings {
 }
 
 /// A new value for one setting of the cluster.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum SettingChange {
     /// Every delay drawn from now on is multiplied by this percentage.
     LatencyPercent(u32),
@@ -171,6 +172,13 @@ pub enum SettingChange {
     MaxLag(SimDuration),
     Hints(Option<HintRules>),
     Protocol(ProtocolOption),
+    /// How long one SQL standby, or each, takes to apply the writes that it receives from now on.
+    Apply {
+        standby: Option<NodeId>,
+        delay: LatencyDistribution,
+    },
+    /// PostgreSQL's `synchronous_standby_names`.
+    StandbyNames(StandbyNames),
 }
 
 impl SettingChange {

@@ -2,7 +2,9 @@
 
 use serde::Serialize;
 
-use super::{GuaranteeFallback, ReadConsistency, RoutingPolicy, SessionGuarantee, SessionMechanism};
+use super::{
+    AdminTask, GuaranteeFallback, ReadConsistency, RoutingPolicy, SessionGuarantee, SessionMechanism,
+};
 
 /// The name of a variant without fields in presets, saved sessions and JSON.
 pub(super) fn variant_name(value: &impl Serialize) -> &'static str {
@@ -21,4 +23,4 @@ macro_rules! named {
     )*};
 }
 
-named!(ReadConsistency, SessionGuarantee, SessionMechanism, RoutingPolicy, GuaranteeFallback);
+named!(ReadConsistency, SessionGuarantee, SessionMechanism, RoutingPolicy, GuaranteeFallback, AdminTask);

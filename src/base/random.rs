@@ -42,6 +42,13 @@ pub enum RandomPurpose {
     Retransmission,
     /// The replicas of a region that a read asks.
     ReadReplica = 60,
+    /// How long a SQL standby takes to store and apply entries.
+    ApplyDelay = 70,
+    /// When a primary's disk has commits that did not wait for it.
+    DiskFlush,
+    /// When the process of a commit runs again.
+    WriterWakeUp,
+    HealthCheckPhase,
     /// Trial runs for a prediction; never the run itself.
     Prediction = 80,
 }

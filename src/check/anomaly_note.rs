@@ -8,6 +8,7 @@ use crate::{
     action::{KeyOperation, SessionGuarantee},
     base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimTime, WriteId},
     data::{KeyState, Version},
+    protocol::sql::SqlError,
     sim::{DisplayNames, OperationOutcome},
 };
 
@@ -216,6 +217,7 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<String
         | Outcome::ConditionFailed { .. }
         | Outcome::NotFound
         | Outcome::NotPrimary { primary: Some(_) }
+        | Outcome::Sql(SqlError::ReadOnly)
         | Outcome::ClientLeft => return None,
         Outcome::NotPrimary { primary: None } => "it knows of no primary".into(),
         Outcome::ReadOnly { .. } => "the primary is read-only".into(),
@@ -235,6 +237,14 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<String
         Outcome::Disconnected => "it takes the writes no more".into(),
         Outcome::NoCommitPoint { .. } => "the commit point is unknown".into(),
         Outcome::PrimaryUnreachable => "it has lost its primary".into(),
+        Outcome::Sql(SqlError::StartingUp) => "it is starting up".into(),
+        Outcome::Sql(SqlError::ShuttingDown) => "it is shutting down".into(),
+        Outcome::Sql(SqlError::SessionTerminated) => "it ended the session".into(),
+        Outcome::Sql(SqlError::LockTimeout) => "a waiting commit keeps the row locked".into(),
+        Outcome::Sql(SqlError::PositionNotReached) => {
+            "it did not reach the client's log position in time".into()
+        }
+        Outcome::Sql(SqlError::NoServer) => "the balancer offers no server".into(),
     })
 }
 

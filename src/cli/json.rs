@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use crate::{
-    action::{Command, KeyOperation, MessageFault},
+    action::{AdminOrder, Command, KeyOperation, MessageFault},
     base::{KeyId, NodeId, Seed, WriteId},
     check::{ConsistencyChecker, PropertyVerdict, Verdict},
     data::{self, CausalOrder, CrdtUpdate, KeyState},
@@ -15,6 +15,7 @@ use crate::{
     protocol::{
         CoordinatorAction, Liveness,
         primary::{DiscardReason, PromotionCause, ReplicationEvent, Resync},
+        sql::SqlEvent,
     },
     scenario::Scenario,
     sentences::{config_text, outcome_name},
@@ -350,6 +351,35 @@ fn replication_event<'a>(event: ReplicationEvent, name: impl Fn(&NodeId) -> &'a 
         }
         ReplicationEvent::StartedElection { term } => json!({"fact": "stood", "term": term}),
         ReplicationEvent::Saved { offset } => json!({"fact": "saved", "offset": offset}),
+        ReplicationEvent::Sql(event) => {
+            let mut line = sql_fields(event, name);
+            line["fact"] = format!("sql_{}", event.name()).into();
+            line
+        }
+    }
+}
+
+fn sql_fields<'a>(event: SqlEvent, name: impl Fn(&NodeId) -> &'a str) -> Value {
+    use SqlEvent as Event;
+    match event {
+        Event::Ordered(AdminOrder { task, primary, duration }) => {
+            json!({"task": task, "primary": primary.as_ref().map(name), "duration_ns": duration.map(|it| it.0)})
+        }
+        Event::Promoted { timeline } => json!({"timeline": timeline}),
+        Event::Connected { primary, missed } => json!({"primary": name(&primary), "missed": missed}),
+        Event::Repointed { primary } | Event::TimedOut { primary } | Event::Disconnected { primary } => {
+            json!({"primary": name(&primary)})
+        }
+        Event::DroppedStandby { standby } | Event::SwitchoverRefused { candidate: standby } => {
+            json!({"replica": name(&standby)})
+        }
+        Event::Received { write } | Event::CommitCancelled { write } => json!({"write": write.to_string()}),
+        Event::Failed(fault) => json!({"why": fault}),
+        Event::Demoted(cause) => json!({"why": cause}),
+        Event::Rewound { from } | Event::Copied { from } => json!({"from": name(&from)}),
+        Event::ChoseStandbys { first, count } => json!({"first": first.as_ref().map(name), "count": count}),
+        Event::Offered(pool) | Event::Withdrawn(pool) => json!({"pool": pool}),
+        _ => json!({}),
     }
 }
 

@@ -18,6 +18,7 @@ use crate::{
     action::Command,
     base::{ClientId, MessageId, NodeId, OperationId},
     lab::{Narrator, Timeline},
+    protocol::sql::SqlError,
     scenario::Scenario,
     sentences::{outcome_name, partition_name},
     sim::{DropReason, EventKind, Fact, OperationOutcome},
@@ -211,6 +212,7 @@ impl ShivizLog {
                 | OperationOutcome::CoordinatorCrashed
                 | OperationOutcome::Disconnected
                 | OperationOutcome::ClientLeft
+                | OperationOutcome::Sql(SqlError::NoServer)
         );
         let mut after = None;
         if !has_no_sender {

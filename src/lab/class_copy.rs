@@ -145,6 +145,7 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::SetLink { .. }
         | Command::Set(_)
         | Command::Promote(..)
+        | Command::Admin(..)
         | Command::Repair(_) => true,
         Command::Submit(_)
         | Command::AddKey(_)

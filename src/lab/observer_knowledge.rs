@@ -4,6 +4,7 @@ use crate::{
     base::{ClientId, KeyId, NodeId, SimTime},
     check::run_history::RunOperation,
     data::KeyState,
+    protocol::sql::SqlError,
     sim::OperationOutcome,
 };
 
@@ -105,6 +106,7 @@ fn comes_from_replica(answer: &OperationOutcome) -> bool {
             | OperationOutcome::CoordinatorCrashed
             | OperationOutcome::Disconnected
             | OperationOutcome::ClientLeft
+            | OperationOutcome::Sql(SqlError::NoServer)
     )
 }
 

@@ -1,5 +1,6 @@
 //! The answer that a client gets, and the extra work that the coordinator did for it.
 
+use super::sql::SqlError;
 use crate::{
     action::SessionGuarantee,
     base::{NodeId, WriteId},
@@ -62,6 +63,8 @@ pub enum OperationOutcome {
     PrimaryUnreachable,
     /// A read with read concern `majority` found a member that has no data as of a known commit point.
     NoCommitPoint { member: NodeId },
+    /// The error of a SQL database, or of its balancer.
+    Sql(SqlError),
     /// The client left before the answer. A write may have happened.
     ClientLeft,
 }
@@ -73,10 +76,17 @@ impl OperationOutcome {
 
     /// True for an error after which the operation certainly did not happen.
     pub fn is_refusal(&self) -> bool {
-        !self.is_ok()
-            && !matches!(
-                self,
-                Self::TimedOut { .. } | Self::CoordinatorCrashed | Self::Disconnected | Self::ClientLeft
-            )
+        !self.is_ok() && !self.is_uncertain() && *self != Self::ClientLeft
+    }
+
+    /// True if the client cannot know whether the operation happened.
+    pub fn is_uncertain(&self) -> bool {
+        matches!(
+            self,
+            Self::TimedOut { .. }
+                | Self::CoordinatorCrashed
+                | Self::Disconnected
+                | Self::Sql(SqlError::SessionTerminated)
+        )
     }
 }

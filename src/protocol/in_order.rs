@@ -3,7 +3,11 @@
 
 use std::sync::Arc;
 
-use crate::data::{CausalOrder, CrdtUpdate, KeyState, Value, Version};
+use crate::{
+    action::{CausalContext, WritePrecondition},
+    base::WriteId,
+    data::{CausalOrder, CrdtUpdate, KeyState, Value, Version},
+};
 
 use super::{ReplicaOutput, primary::DiscardReason, replica_protocol::ReplicaContext};
 
@@ -55,5 +59,21 @@ pub(super) fn apply_update(before: Option<&Value>, update: &CrdtUpdate) -> Value
         CrdtUpdate::Decrement(amount) => Value::Number(number.saturating_sub(i64::from(*amount))),
         CrdtUpdate::Add(element) => Value::set(elements.into_iter().chain([element.clone()])),
         CrdtUpdate::Remove(element) => Value::set(elements.into_iter().filter(|known| known != element)),
+    }
+}
+
+/// True if the condition of a conditional write holds, or if the write has none.
+pub(super) fn check_precondition(
+    context: &CausalContext,
+    held: &KeyState,
+    last_read: Option<WriteId>,
+) -> bool {
+    match context {
+        CausalContext::Last | CausalContext::None | CausalContext::Vector(_) => true,
+        CausalContext::Conditional(WritePrecondition::Absent) => {
+            held.versions().iter().all(|version| version.value.is_tombstone())
+        }
+        CausalContext::Conditional(WritePrecondition::LastRead) => held.newest() == last_read,
+        CausalContext::Conditional(WritePrecondition::Version(write)) => held.newest() == Some(*write),
     }
 }

@@ -6,9 +6,10 @@ use crate::{
     },
     base::{KeyId, LocalTime, NodeId, OperationId, Seed, SimDuration, WriteId},
     data::{CausalDependencies, VersionVector},
+    net::{ActivePartitions, Network},
 };
 
-use super::{Placement, chain::ChainMaster};
+use super::{Placement, chain::ChainMaster, sql::LockStore};
 
 /// All that a replica may know of the world when it acts.
 #[derive(Debug)]
@@ -28,6 +29,11 @@ pub struct ReplicaInputs<'a> {
     pub next_write: &'a mut WriteId,
     /// Decides on the order of a chain. Every replica reaches it at any time.
     pub master: &'a mut ChainMaster,
+    /// Patroni's etcd. The partitions decide which servers reach it, and serve no other purpose.
+    pub etcd: &'a mut LockStore,
+    pub partitions: &'a ActivePartitions,
+    /// Only for TCP's estimate of a round trip.
+    pub network: &'a Network,
 }
 
 impl ReplicaInputs<'_> {
@@ -64,6 +70,8 @@ pub struct ClientRequest {
     pub last_read: Option<WriteId>,
     /// The versions without which no replica may show this write.
     pub dependencies: CausalDependencies,
+    /// A SQL server answers this read only once it has applied this number of entries of its log.
+    pub min_position: u64,
 }
 
 impl ClientRequest {

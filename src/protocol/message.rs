@@ -8,7 +8,7 @@ use super::{
 };
 
 macro_rules! protocol_message {
-    ($($(#[$_doc:meta])* $protocol:ident $folder:ident {
+    ($($protocol:ident $folder:ident {
         policy: $($_policy:ident)+, message: $($message:ident)+, $($_rest:tt)*
     })*) => {
         #[derive(Debug, Clone)]

@@ -146,6 +146,8 @@ message_kinds! {
     ConfirmLeader "leader?",
     LeaderConfirmed "leader",
     Compare "compare",
+    Connect "connect",
+    Close "close",
 }
 
 impl MessageKind {
@@ -166,6 +168,8 @@ impl MessageKind {
                 | Self::RegionAck
                 | Self::RegionPing
                 | Self::GlobalOffset
+                | Self::Connect
+                | Self::Close
         )
     }
 }

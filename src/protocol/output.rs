@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::{
     CoordinatorAction, Liveness, OperationOutcome, ProtocolMessage,
     primary::{DiscardReason, MemberTimer, ReplicationEvent},
+    sql::SqlTimer,
 };
 use crate::{
     base::{KeyId, NodeId, OperationId, SimDuration, WriteId},
@@ -108,6 +109,7 @@ pub enum Timer {
         cause: u64,
     },
     Primary(MemberTimer),
+    Sql(SqlTimer),
     /// The periodic work of a protocol that has only one kind of it.
     Periodic,
     /// Treat replicas as down that have not acknowledged this write.
@@ -143,6 +145,7 @@ impl Timer {
             | Self::GiveUp { .. }
             | Self::ReplayHints => true,
             Self::Primary(timer) => matches!(timer, MemberTimer::FullResync | MemberTimer::FullResyncDone),
+            Self::Sql(timer) => timer.continues_work(),
             Self::Periodic | Self::Heartbeat | Self::Compact | Self::SyncDisk => false,
         }
     }
@@ -157,6 +160,7 @@ impl Timer {
             // A hint has the seed key of its write; messages of a replica set bring their own.
             Self::ReplayHints
             | Self::Primary(_)
+            | Self::Sql(_)
             | Self::Periodic
             | Self::Heartbeat
             | Self::Compact

@@ -9,11 +9,11 @@ use crate::{
 
 use super::{
     leaderless::LeaderlessReplica, primary::ReplicaSetMember, replica_protocol::ReplicaProtocol,
-    table::each_protocol,
+    sql::SqlServer, table::each_protocol,
 };
 
 macro_rules! protocol_state {
-    ($($(#[$_doc:meta])* $protocol:ident $folder:ident {
+    ($($protocol:ident $folder:ident {
         policy: $($_policy:ident)+, message: $($_message:ident)+, replica: $replica:ident, $($_rest:tt)*
     })*) => {
         #[derive(Debug, Clone)]
@@ -54,6 +54,10 @@ impl ProtocolState {
     pub(super) fn leaderless(&self) -> &LeaderlessReplica {
         static IDLE: LazyLock<LeaderlessReplica> = LazyLock::new(LeaderlessReplica::default);
         if let Self::Leaderless(replica) = self { replica } else { &IDLE }
+    }
+
+    pub(super) fn sql(&self) -> Option<&SqlServer> {
+        if let Self::Sql(server) = self { Some(server) } else { None }
     }
 
     pub(super) fn member(&self) -> Option<&ReplicaSetMember> {

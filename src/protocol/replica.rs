@@ -20,6 +20,7 @@ use super::{
     primary::ReplicaSetMember,
     protocol_state::ProtocolState,
     replica_protocol::{ReplicaContext, ReplicaProtocol},
+    sql::SqlServer,
 };
 
 #[derive(Debug, Clone)]
@@ -176,6 +177,11 @@ impl Replica {
     /// The state in a replica set; `None` under another protocol.
     pub fn member(&self) -> Option<&ReplicaSetMember> {
         self.protocol.member()
+    }
+
+    /// The state of a SQL server; `None` under another protocol.
+    pub(crate) fn sql(&self) -> Option<&SqlServer> {
+        self.protocol.sql()
     }
 
     /// Merges data whose dependencies have come into the store.

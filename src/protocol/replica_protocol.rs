@@ -10,7 +10,7 @@ use crate::{
 
 use super::{
     ClientRequest, OperationOutcome, Placement, ProtocolMessage, ReplicaInputs, ReplicaOutput, Store, Timer,
-    chain::ChainMaster,
+    chain::ChainMaster, sql::policy::AdminOrder,
 };
 
 /// What a replica has at hand while it acts.
@@ -110,6 +110,9 @@ pub enum AdminCommand {
     Repair,
     /// Become the primary.
     Promote(PromotionMethod),
+    Sql(AdminOrder),
+    /// The settings of a SQL server have changed.
+    Reload,
 }
 
 /// One replica under one protocol. Its store and clock outlive the protocol's state and come with the

@@ -7,37 +7,45 @@
 /// policy    policy.rs           ProtocolPolicy       1       its rules during a run
 /// message   message.rs          MessageInfo          2       the messages between its replicas
 /// replica   replica.rs          ReplicaProtocol      2       one replica; `new(me, &policy, seed)`
-/// config    preset_config.rs    ProtocolConfig       2       its rules in a preset, below the key `folder`
+/// sections  preset_config.rs    ProtocolConfig       2       the keys of a preset that choose it, each with its rules
 /// ```
 ///
-/// After `config` come further keys of a preset that choose the same protocol; each has a file below
-/// `preset_config`. Besides, `quiescence.rs` (floor 3) has the function `brings_new_data`. If a folder
-/// lacks any of this, the program does not compile. The doc comments are shown to the authors of presets.
+/// Besides, `quiescence.rs` (floor 3) has the function `brings_new_data`. If a folder lacks any of this, the program
+/// does not compile. The doc comments are shown to the authors of presets.
 macro_rules! each_protocol {
     ($make:ident) => {
         $make! {
-            /// Any replica takes writes and reads, and asks as many others as the level says.
             Leaderless leaderless {
                 policy: LeaderlessPolicy,
                 message: LeaderlessMessage,
                 replica: LeaderlessReplica,
-                config: LeaderlessConfig,
+                /// Any replica takes writes and reads, and asks as many others as the level says.
+                leaderless: LeaderlessConfig,
             }
-            /// One replica takes the writes and streams them to the others.
             Primary primary {
                 policy: boxed PrimaryPolicy,
                 message: boxed ReplicaSetMessage,
                 replica: ReplicaSetMember,
-                config: PrimaryConfig,
+                /// One replica takes the writes and streams them to the others.
+                primary: PrimaryConfig,
                 /// One table in several regions, each with a leader of its own.
                 multi_region: MultiRegionConfig,
             }
-            /// The first replica takes the writes, which go from each to the next; the last answers.
             Chain chain {
                 policy: ChainPolicy,
                 message: boxed ChainMessage,
                 replica: ChainReplica,
-                config: ChainPolicy,
+                /// The first replica takes the writes, which go from each to the next; the last answers.
+                chain: ChainPolicy,
+            }
+            Sql sql {
+                policy: boxed SqlPolicy,
+                message: boxed SqlMessage,
+                replica: SqlServer,
+                /// PostgreSQL: standbys receive the primary's log at once, and apply it later.
+                postgres: PostgresConfig,
+                /// MariaDB: replicas receive the primary's binary log at once, and apply it later.
+                mariadb: MariadbConfig,
             }
         }
     };

@@ -78,6 +78,8 @@ fn step_key(setting: &SettingChange) -> &'static str {
         SettingChange::MaxLag(_) => "max_lag",
         SettingChange::Hints(_) => "hints",
         SettingChange::Protocol(option) => option.key(),
+        SettingChange::Apply { .. } => "apply",
+        SettingChange::StandbyNames(_) => "synchronous_standby_names",
     }
 }
 

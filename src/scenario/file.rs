@@ -42,8 +42,9 @@ pub use settings::{
     SettingsStep, SnapshotInterval, VersionVectorConfig, VersionVectorKind,
 };
 pub use step::{
-    CompareStep, CounterStep, DeleteStep, MessageFaultKind, MessageStep, PartitionConfig, PartitionStep,
-    PromoteStep, PromotionConfig, ReadStep, SetElementStep, SkewStep, StepConfig, WriteContext, WriteStep,
+    AdminStep, CompareStep, CounterStep, DeleteStep, MessageFaultKind, MessageStep, PartitionConfig,
+    PartitionStep, PromoteStep, PromotionConfig, ReadStep, SetElementStep, SkewStep, StepConfig,
+    WriteContext, WriteStep,
 };
 pub use value::{ExpectedValues, InitialValue, Literal, PauseDuration, TypedInitialValue};
 

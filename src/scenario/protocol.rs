@@ -19,7 +19,7 @@ use super::{
 macro_rules! protocols {
     ($($(#[$doc:meta])* $key:ident: $section:ty,)*) => {
         /// The protocol between the replicas.
-        #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
+        #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
         #[cfg_attr(test, derive(schemars::JsonSchema))]
         pub struct ReplicationConfig { $($(#[$doc])* pub $key: Option<$section>,)* }
 
@@ -54,18 +54,13 @@ macro_rules! protocols {
     };
 }
 
-/// Each by the name of its folder, and by its other names.
+/// The sections of all protocols, in one list.
 macro_rules! sections {
-    ($($(#[$doc:meta])* $_protocol:ident $folder:ident {
-        policy: $($_policy:ident)+, message: $($_message:ident)+, replica: $_replica:ident, config: $config:ident,
-        $($(#[$more:meta])* $other:ident: $other_config:ident,)*
+    ($($_protocol:ident $folder:ident {
+        policy: $($_policy:ident)+, message: $($_message:ident)+, replica: $_replica:ident,
+        $($(#[$doc:meta])* $key:ident: $config:ident,)*
     })*) => {
-        protocols! {
-            $(
-                $(#[$doc])* $folder: crate::protocol::$folder::preset_config::$config,
-                $($(#[$more])* $other: crate::protocol::$folder::preset_config::$other::$other_config,)*
-            )*
-        }
+        protocols! { $($($(#[$doc])* $key: crate::protocol::$folder::preset_config::$config,)*)* }
     };
 }
 

@@ -45,6 +45,7 @@ pub(super) fn constraints(name: &str) -> &'static [KeyConstraint] {
         "SettingsStep" => &[
             OnlyWith { keys: &["client"], of: &["guarantees", "by", "when_unable", "route", "at"] },
             OnlyWith { keys: &["guarantees", "by", "when_unable", "route", "at"], of: &["client"] },
+            OnlyWith { keys: &["standby"], of: &["apply"] },
         ],
         "DistributionConfig" => &[ExactlyOne {
             what: "distribution",
@@ -109,7 +110,7 @@ static ANSWERING_STEPS: LazyLock<Vec<&str>> = LazyLock::new(|| [&OPERATIONS[..],
 static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     let links =
         ["join", "leave", "new_key", "partition", "isolate", "cut", "heal", "repair", "skew", "message"];
-    let settings = ["set", "promote", "workload"];
+    let settings = ["set", "promote", "admin", "workload"];
     let words = ["say", "predict", "judge", "compare", "goal", "hint", "pause", "until"];
     let faults = NodeFault::ALL.map(|fault| fault.info().name);
     [&OPERATIONS[..], &links, &settings, &words, &faults].concat()

@@ -30,6 +30,7 @@ mod tests {
     use crate::scenario::{
         file::Preset,
         rules::{KeyConstraint, constraints},
+        systems::SYSTEM_ALIASES,
     };
 
     /// The schema as the file mirror has it now.
@@ -38,6 +39,11 @@ mod tests {
         let mut schema = generator.into_root_schema_for::<Preset>().to_value();
         tighten(&mut schema);
         schema["title"] = json!("laggard preset");
+        let systems = schema["$defs"]["DatabaseSystem"]["oneOf"].as_array_mut().unwrap();
+        for (alias, name) in SYSTEM_ALIASES {
+            let description = format!("The same as `{name}`, whose figures it has.");
+            systems.push(json!({ "const": alias, "description": description, "type": "string" }));
+        }
         for (name, definition) in schema["$defs"].as_object_mut().unwrap() {
             let rules: Vec<Value> = constraints(name).iter().flat_map(schemas).collect();
             if !rules.is_empty() {

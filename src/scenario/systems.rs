@@ -12,13 +12,16 @@ use std::{fmt, sync::LazyLock};
 use serde::{Deserialize, Serialize};
 
 macro_rules! systems {
-    ($($(#[$doc:meta])* $system:ident $name:literal),* $(,)?) => {
+    ($($(#[$doc:meta])* $system:ident $name:literal $(or $alias:literal)?),* $(,)?) => {
         /// A system with a profile.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
         #[cfg_attr(test, derive(schemars::JsonSchema))]
         pub enum DatabaseSystem {
-            $($(#[$doc])* #[serde(rename = $name)] $system),*
+            $($(#[$doc])* #[serde(rename = $name $(, alias = $alias)?)] $system),*
         }
+
+        /// Other names of systems, each with the name of its profile.
+        pub const SYSTEM_ALIASES: &[(&str, &str)] = &[$($(($alias, $name),)?)*];
 
         /// All profiles, in the order of [`DatabaseSystem`]. Nothing is parsed before the first use.
         pub static PROFILES: LazyLock<Vec<SystemProfile>> = LazyLock::new(|| {
@@ -46,6 +49,10 @@ systems! {
     Couchdb "couchdb",
     /// Azure Cosmos DB.
     Cosmos "cosmos",
+    /// PostgreSQL with standbys.
+    Postgres "postgres" or "postgresql",
+    /// MariaDB with replicas. MySQL was not measured: `mysql` gets MariaDB's figures.
+    Mariadb "mariadb" or "mysql",
 }
 
 /// The defaults of one system.
@@ -165,6 +172,7 @@ impl DatabaseSystem {
 
 /// The profile that `system` calls `name`.
 pub fn find_profile(name: &str) -> Option<&'static SystemProfile> {
+    let name = SYSTEM_ALIASES.iter().find(|(alias, _)| *alias == name).map_or(name, |(_, name)| name);
     PROFILES.iter().find(|profile| profile.name == name)
 }
 

@@ -92,6 +92,16 @@ pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
         SettingChange::AntiEntropy(Some(gossip)) => format!("anti-entropy every {}", gossip.every),
         SettingChange::Timeout(timeout) => format!("timeout {timeout}"),
         SettingChange::Protocol(rule) => rule.describe().into(),
+        SettingChange::Apply { standby, delay } => {
+            let name = standby.map_or("every replica", |node| &scenario.replicas[node.index()].name);
+            format!("apply delay of {name}: {delay}")
+        }
+        SettingChange::StandbyNames(names) => {
+            format!(
+                "synchronous_standby_names = '{}'",
+                names.text(|node| &scenario.replicas[node.index()].name)
+            )
+        }
         SettingChange::MinReplicas(count) => format!("min replicas {count}"),
         SettingChange::MaxLag(lag) => format!("max lag {lag}"),
         SettingChange::Hints(None) => "replicas store no more hints".into(),

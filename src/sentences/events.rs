@@ -32,6 +32,7 @@ use super::{
     config::config_text,
     outcomes::{effect_text, outcome_text},
     partitions::partition_name,
+    sql::sql_event_text,
     text::{guarantee_text, values_text},
 };
 
@@ -311,6 +312,7 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
             format!("{node} begins to copy all its data for {}; that takes {duration}", name(replica))
         }
         StartedElection { term } => format!("{node} stands for election in term {term}"),
+        ReplicationEvent::Sql(event) => sql_event_text(node, event, ctx.names, |write| ctx.write(write)),
         Saved { offset } => format!("{node} saved a snapshot, offset {offset}"),
     }
 }

@@ -5,6 +5,7 @@ use crate::{
     action::{
         OperationKind::{self, Read, Write},
         SessionGuarantee::{self, MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads},
+        SqlDialect,
     },
     check::WriteOutcome,
     sim::{
@@ -17,7 +18,10 @@ use crate::{
     },
 };
 
-use super::text::{guarantee_text, versions_text};
+use super::{
+    sql::{error_text, sql_dialect},
+    text::{guarantee_text, versions_text},
+};
 
 /// What an outcome is called, why it came, and what may help.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -52,7 +56,15 @@ pub fn outcome_text(
         advice: advice.to_owned(),
     };
     let unknown = unknown_outcome_advice(operation);
+    let mariadb_code = |code: u16| match sql_dialect(names) {
+        Some(SqlDialect::Mariadb) => format!(" ({code})"),
+        Some(SqlDialect::Postgres) | None => String::new(),
+    };
     match outcome {
+        OperationOutcome::Sql(error) => {
+            let (label, reason, advice) = error_text(*error, replica, names);
+            text(&label, reason, advice)
+        }
         Written(write) => text("ok", format!("{replica} wrote {write}"), ""),
         Waited { replicas, wanted, .. } => text("ok", format!("{replicas} of {wanted} replicas have it"), ""),
         Found(held) => text("ok", format!("{replica} returned {}", versions_text(held)), ""),
@@ -98,7 +110,7 @@ pub fn outcome_text(
         }
         CoordinatorDown => text(
             "replica down",
-            format!("{replica} is down"),
+            format!("{replica} is down{}", mariadb_code(2002)),
             "Ask another replica (?at=NAME), or restart it.",
         ),
         NotFresh(guarantee) => text(
@@ -111,7 +123,9 @@ pub fn outcome_text(
             format!("{replica} had {received} of {required} answers in time"),
             unknown,
         ),
-        CoordinatorCrashed => text("crashed", format!("{replica} crashed before it answered"), unknown),
+        CoordinatorCrashed => {
+            text("crashed", format!("{replica} crashed before it answered{}", mariadb_code(2013)), unknown)
+        }
         Disconnected => text(
             "disconnected",
             format!("{replica} stopped taking writes and closed the connection"),
@@ -169,6 +183,7 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
         PrimaryUnreachable => "cut_off",
         NoCommitPoint { .. } => "no_commit_point",
         ClientLeft => "client_left",
+        OperationOutcome::Sql(error) => error.name(),
     }
 }
 

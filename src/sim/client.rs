@@ -7,7 +7,7 @@ use crate::{
         ClientPolicy, ClusterSettings, ConsistencyLevel, KeyOperation, ReplicaWait, SessionGuarantee,
         SessionMechanism, SharedOperation,
     },
-    base::{ClientId, KeyId, NodeId, SimDuration},
+    base::{ClientId, KeyId, NodeId, SimDuration, SimTime},
     data::{CausalDependencies, Version},
     scenario::ClientSpec,
     session::{Session, SessionToken},
@@ -28,6 +28,8 @@ pub(super) struct ClientState {
     pub(super) operation_count: u64,
     /// The next position of a round-robin load balancer.
     pub(super) routing_turn: u64,
+    /// When a SQL server last acknowledged its write, and that server's log position then.
+    pub(super) last_commit: Option<(SimTime, u64)>,
 }
 
 /// An operation that its client still waits for.
@@ -76,6 +78,7 @@ impl ClientState {
             session: Session::default(),
             operation_count: 0,
             routing_turn: 0,
+            last_commit: None,
         }
     }
 

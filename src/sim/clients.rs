@@ -8,7 +8,7 @@ use crate::{
     },
     base::{ClientId, NodeId, OperationId, SimDuration, SimTime},
     data::VersionVector,
-    protocol::{ClientRequest, Placement},
+    protocol::{ClientRequest, Placement, sql::SqlError},
     session::Session,
 };
 
@@ -72,7 +72,11 @@ impl Simulation {
         let ClientOperation { client, key, wait, .. } = request;
         let op = self.next_op;
         self.next_op.0 = self.next_op.0.wrapping_add(1);
-        let node = request.node.unwrap_or_else(|| self.route(client));
+        let server = match self.settings.sql() {
+            Some(_) => self.balance(&request),
+            None => request.node.or_else(|| Some(self.route(client))),
+        };
+        let node = server.unwrap_or(self.clients[client.index()].node);
         let level = request
             .level
             .unwrap_or_else(|| self.clients[client.index()].level(&request.action, &self.settings));
@@ -88,6 +92,10 @@ impl Simulation {
             required,
             action: action.clone(),
         });
+        if server.is_none() {
+            return self
+                .record(EventKind::Answered { op, outcome: OperationOutcome::Sql(SqlError::NoServer) });
+        }
         if wait.is_none() && self.answer_at_once((op, seed_key), (client, node, key), &action, block_for) {
             return;
         }
@@ -169,6 +177,7 @@ impl Simulation {
             freshness,
             last_read: session.last_version(key).flatten(),
             dependencies,
+            min_position: self.min_position(client, node),
         };
         let observed = session.observed_clock();
         self.run_replica(node, cause, |replica, inputs, out| {
@@ -197,11 +206,13 @@ impl Simulation {
     pub(super) fn finish(&mut self, op: OperationId, outcome: OperationOutcome) {
         let Some(open) = self.open.remove(op) else { return };
         let conflicts = self.settings.conflict_resolution(open.key);
-        let session = &mut self.clients[open.client.index()].session;
+        let ClientState { session, last_commit, .. } = &mut self.clients[open.client.index()];
         match (&outcome, &open.version) {
             (OperationOutcome::Found(held), _) => session.record_read(open.key, held, conflicts),
             (OperationOutcome::Written(_) | OperationOutcome::Waited { .. }, Some(version)) => {
                 session.record_write(version, conflicts);
+                *last_commit =
+                    self.nodes[open.node.index()].replica.sql().map(|it| (self.now, it.log_position()));
             }
             _ => {}
         }
@@ -224,6 +235,13 @@ impl Simulation {
         let placement = Placement::new(&self.topology, &self.settings);
         let received = self.nodes[node.index()].replica.abandon(op, placement);
         self.finish(op, outcome(received, required));
+    }
+
+    /// Hands a replica that thaws the requests that lie in its sockets.
+    pub(super) fn deliver_queued_requests(&mut self, node: NodeId) {
+        for op in self.open.ids(|open| open.node == node && open.attempts == 0 && open.waits_for.is_none()) {
+            self.send_to_coordinator(op);
+        }
     }
 
     /// Ends the operations of a crashed coordinator. Their clients learn of the crash at once, but never the

@@ -7,9 +7,10 @@ use unicode_width::UnicodeWidthStr;
 use super::{CommandError, NetworkMessage, Simulation};
 use crate::{
     action::{
-        AntiEntropy, CausalContext, ClientOperation, ClientSpec, Command, ConsistencyLevel, HealTarget,
-        KeyOperation, LevelError, MessageFault, NodeFault, NodeStatus, OperationKind, PromotionMethod,
-        ReplicationFactor, SettingChange, WorkloadSwitch, WritePrecondition, WritePropagation,
+        AdminOrder, AdminTask, AntiEntropy, CausalContext, ClientOperation, ClientSpec, Command,
+        ConsistencyLevel, HealTarget, KeyOperation, LevelError, MessageFault, NodeFault, NodeStatus,
+        OperationKind, PromotionMethod, ReplicationFactor, SettingChange, WorkloadSwitch, WritePrecondition,
+        WritePropagation,
     },
     base::{ClientId, MessageId, NodeId, PartitionId, SimDuration, ZoneId},
     net::{ActivePartitions, DeliveryOrder, LinkSelector, MAX_PARTITIONS, Partition, PartitionShape},
@@ -82,6 +83,7 @@ impl CommandCheck<'_> {
             }
             Command::Message { id, fault } => self.check_message_fault(*id, *fault),
             Command::Promote(node, how) => self.check_promotion(*node, *how),
+            Command::Admin(node, order) => self.check_order(*node, *order),
             Command::Skew { node, .. } => self.check_node(*node),
             Command::SetLink { scope, .. } => self.check_scope(*scope),
             Command::Set(setting) => self.check_setting(setting),
@@ -135,6 +137,7 @@ impl CommandCheck<'_> {
         if self.run.settings.regions().is_some() && request.wait.is_some() {
             return Err(LevelError::WritesByMajority.into());
         }
+        ensure(request.wait.is_none() || self.run.settings.sql().is_none(), CommandError::NoSuchSetting)?;
         request.node.map_or(Ok(()), |node| self.check_node(node))
     }
 
@@ -175,7 +178,11 @@ impl CommandCheck<'_> {
 
     fn check_setting(&self, setting: &SettingChange) -> Result<(), CommandError> {
         let (protocol, needs_a_primary) = (&self.run.settings.protocol, setting.needs_a_primary());
-        let error = if needs_a_primary { CommandError::NoPrimary } else { CommandError::LeaderlessOnly };
+        let error = match (needs_a_primary, protocol.group_of(NodeId(0))) {
+            (false, _) => CommandError::LeaderlessOnly,
+            (true, None) => CommandError::NoPrimary,
+            (true, Some(_)) => CommandError::NoSuchSetting,
+        };
         ensure(protocol.has_setting(setting), error)?;
         match setting {
             SettingChange::Copies(copies) => self.check_copies(copies),
@@ -191,6 +198,10 @@ impl CommandCheck<'_> {
             }
             SettingChange::AntiEntropy(Some(AntiEntropy { every, .. })) => {
                 ensure(*every > SimDuration::ZERO, CommandError::ZeroPeriod)
+            }
+            SettingChange::Apply { standby, .. } => standby.map_or(Ok(()), |node| self.check_node(node)),
+            SettingChange::StandbyNames(names) => {
+                names.standbys.iter().flatten().try_for_each(|node| self.check_node(*node))
             }
             SettingChange::MinReplicas(_)
             | SettingChange::MaxLag(_)
@@ -249,12 +260,30 @@ impl CommandCheck<'_> {
 
     fn check_promotion(&self, node: NodeId, how: PromotionMethod) -> Result<(), CommandError> {
         self.expect_up(node)?;
-        if let Some((why, _)) = self.run.settings.primary().and_then(|policy| policy.promotion_error(how)) {
+        if let Some((why, _)) = self.run.settings.protocol.promotion_error(how) {
             return Err(CommandError::PromotionForbidden(why));
+        }
+        if let Some(server) = self.run.sql_server(node) {
+            ensure(!server.takes_writes(), CommandError::AlreadyPrimary)?;
+            return server.promotion_error().map_or(Ok(()), |why| Err(CommandError::OrderRefused(why)));
         }
         let member = self.run.member_state(node).ok_or(CommandError::NoPrimary)?;
         ensure(self.run.settings.regions().is_none(), CommandError::LeaderElected)?;
         ensure(member.role != MemberRole::Primary, CommandError::AlreadyPrimary)
+    }
+
+    fn check_order(&self, node: NodeId, order: AdminOrder) -> Result<(), CommandError> {
+        let policy = self.run.settings.sql().ok_or(CommandError::OrderRefused("it is no SQL server"))?;
+        order.primary.into_iter().chain([node]).try_for_each(|node| self.check_node(node))?;
+        // These need no running host: they change the network, or a file.
+        let is_passive = matches!(order.task, AdminTask::CutEtcd | AdminTask::HealEtcd)
+            || order.task == AdminTask::Follow && self.run.status(node) == NodeStatus::Crashed;
+        if !is_passive {
+            self.expect_up(node)?;
+        }
+        let error =
+            policy.task_error(order.task).map(|(why, _)| why).or_else(|| self.run.order_error(node, order));
+        error.map_or(Ok(()), |why| Err(CommandError::OrderRefused(why)))
     }
 
     fn expect_up(&self, node: NodeId) -> Result<(), CommandError> {

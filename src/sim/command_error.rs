@@ -82,6 +82,10 @@ pub enum CommandError {
     AlreadyPrimary,
     #[error("you cannot promote it in that way: {0}")]
     PromotionForbidden(&'static str),
+    #[error("that server cannot do it: {0}")]
+    OrderRefused(&'static str),
+    #[error("this system has no such setting")]
+    NoSuchSetting,
     #[error("the preset defines no workload")]
     NoWorkload,
     #[error("that message is not on its way any more")]

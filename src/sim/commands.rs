@@ -68,6 +68,9 @@ impl Simulation {
             Command::Promote(node, how) => {
                 self.run_admin_command(AdminCommand::Promote(*how), *node, self.step);
             }
+            Command::Admin(node, order) => {
+                self.run_admin_command(AdminCommand::Sql(*order), *node, self.step)
+            }
             Command::Workload(WorkloadSwitch::Start) => self.start_workload(),
             Command::Workload(WorkloadSwitch::Stop) => self.workload.running = false,
         }
@@ -103,7 +106,14 @@ impl Simulation {
             SettingChange::MinReplicas(_)
             | SettingChange::MaxLag(_)
             | SettingChange::Hints(_)
+            | SettingChange::Apply { .. }
+            | SettingChange::StandbyNames(_)
             | SettingChange::Protocol(_) => self.settings.protocol.apply_setting(setting),
+        }
+        for node in self.node_ids() {
+            if self.settings.sql().is_some() && self.is_up(node) {
+                self.run_admin_command(AdminCommand::Reload, node, 0);
+            }
         }
     }
 

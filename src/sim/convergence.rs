@@ -93,6 +93,7 @@ impl Simulation {
         let has_data_to_move = self.open.iter().any(|(_, open)| open.version.is_none())
             || arriving().any(has_data)
             || self.has_pending_deliveries()
+            || self.has_hidden_writes()
             || replicas_compare() && self.connected_replicas_differ();
         !has_data_to_move
     }
@@ -114,7 +115,7 @@ impl Simulation {
     pub fn is_spreading(&self, write: &Version) -> bool {
         self.carriers(write).any(|message| {
             message.body.carries_write(write) && self.will_arrive(message) && self.carries_new_data(message)
-        })
+        }) || self.will_apply(write)
     }
 
     #[inline]

@@ -7,7 +7,7 @@ use crate::{
     base::{KeyId, NodeId},
     data::KeyState,
     net::{ActivePartitions, Network},
-    protocol::chain::ChainMaster,
+    protocol::{chain::ChainMaster, sql::LockStore},
 };
 
 use super::{DisplayNames, Simulation, message::NetworkMessage, simulation::SimulatedNode};
@@ -66,6 +66,10 @@ impl Simulation {
     /// The process that decides the order of a chain's replicas.
     pub(crate) fn master(&self) -> &ChainMaster {
         &self.master
+    }
+
+    pub(crate) fn etcd(&self) -> &LockStore {
+        &self.etcd
     }
 
     pub fn settings(&self) -> &ClusterSettings {

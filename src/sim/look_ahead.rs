@@ -126,7 +126,9 @@ impl Simulation {
             ScheduledEvent::Arrival(message) => self.will_arrive(message),
             ScheduledEvent::Timer { timer, .. } => timer.continues_work(),
             ScheduledEvent::Timeout(op) | ScheduledEvent::ReadRetry(op) => self.open.contains(*op),
-            ScheduledEvent::Gossip(_) | ScheduledEvent::WorkloadOperation { .. } => false,
+            ScheduledEvent::Gossip(_)
+            | ScheduledEvent::WorkloadOperation { .. }
+            | ScheduledEvent::HealthCheck => false,
         };
         let last = self.queue.iter().filter(|(_, event)| is_pending_work(event)).map(|(at, _)| at).max();
         let at = last.unwrap_or(self.now) + self.settings.protocol.reaction_time();

@@ -107,11 +107,16 @@ impl Simulation {
         };
         match reason {
             Some(DropReason::Partition(cut)) => self.on_partition(message, cut),
+            Some(DropReason::Down) => {
+                self.record_drop(message, DropReason::Down);
+                self.send_kernel_reply(message);
+            }
             Some(reason) => self.record_drop(message, reason),
             None if target.status.queues_messages() => {
                 let (id, to) = (message.id, message.to);
                 target.inbox.push(message.clone());
                 self.record(EventKind::Queued { message: id, to });
+                self.send_kernel_reply(message);
             }
             None => self.deliver(message),
         }

@@ -81,6 +81,9 @@ impl Simulation {
                 self.deliver(message);
             }
         }
+        if self.settings.protocol.keeps_requests_while_frozen() {
+            self.deliver_queued_requests(node);
+        }
         let life = self.nodes[node.index()].life;
         for timer in std::mem::take(&mut self.nodes[node.index()].fired_timers) {
             self.on_timer(node, life, timer);

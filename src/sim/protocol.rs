@@ -9,7 +9,7 @@ use crate::{
 use super::{NetworkMessage, Simulation};
 
 macro_rules! new_data_checks {
-    ($($(#[$_doc:meta])* $protocol:ident $folder:ident { $($_rest:tt)* })*) => {
+    ($($protocol:ident $folder:ident { $($_rest:tt)* })*) => {
         impl Simulation {
             /// True if `message` brings new data when it arrives. `learns` tells whether a state is new to a
             /// replica.

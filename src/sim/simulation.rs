@@ -12,6 +12,7 @@ use crate::{
     net::{ActivePartitions, Network},
     protocol::{
         AdminCommand, Placement, Replica, ReplicaInputs, ReplicaOutput, Timer, Topology, chain::ChainMaster,
+        sql::LockStore,
     },
     scenario::{ClientSpec, Scenario},
 };
@@ -20,6 +21,7 @@ use crate::{
 use super::injected_bug::InjectedBug;
 use super::{
     DisplayNames, EventKind, EventQueue, Fact,
+    balancer::HealthCheck,
     client::{ClientState, OpenOperation},
     connections::StalledConnections,
     forecast::ForecastCache,
@@ -65,6 +67,9 @@ pub struct Simulation {
     pub(super) workload: WorkloadGenerator,
     /// Used by chain replication only.
     pub(super) master: ChainMaster,
+    /// Used under Patroni only: its etcd, and by replica the balancer's opinion for each pool.
+    pub(super) etcd: LockStore,
+    pub(super) health_checks: Vec<[HealthCheck; 2]>,
     /// See [`Self::check_knowledge_tracking`].
     pub(super) tracks_knowledge: bool,
     /// An upper bound for the operations that wait for a replica to become eligible.
@@ -93,6 +98,8 @@ pub(super) enum ScheduledEvent {
     ReadRetry(OperationId),
     /// The workload submits its next operation, unless it was started again since `era`.
     WorkloadOperation { era: u32 },
+    /// The balancer asks every Patroni for its role.
+    HealthCheck,
 }
 
 #[derive(Debug, Clone)]
@@ -115,26 +122,31 @@ pub(crate) struct SimulatedNode {
     pub(super) knowledge: ReplicaKnowledge,
 }
 
-impl Simulation {
-    pub fn new(scenario: Arc<Scenario>, seed: Seed) -> Self {
-        let count = scenario.replicas.len();
-        let keys = scenario.keys.len();
+impl SimulatedNode {
+    fn new(id: NodeId, scenario: &Scenario, seed: Seed) -> Self {
+        let spec = &scenario.replicas[id.index()];
         let detects = scenario.settings.protocol.failure_detector().is_some();
-        let node = |(i, spec): (usize, &crate::scenario::ReplicaSpec)| SimulatedNode {
-            replica: Replica::new(NodeId::at(i), keys, &scenario.settings, seed),
+        Self {
+            replica: Replica::new(id, scenario.keys.len(), &scenario.settings, seed),
             status: NodeStatus::Up,
             skew: spec.skew,
             drift: spec.drift,
             inbox: Vec::new(),
             fired_timers: Vec::new(),
             life: 0,
-            liveness: detects.then(|| Box::new(PeerLiveness::all_up(count))),
+            liveness: detects.then(|| Box::new(PeerLiveness::all_up(scenario.replicas.len()))),
             dropped: 0,
             has_gossip_timer: false,
             knowledge: ReplicaKnowledge::default(),
-        };
+        }
+    }
+}
+
+impl Simulation {
+    pub fn new(scenario: Arc<Scenario>, seed: Seed) -> Self {
+        let count = scenario.replicas.len();
         let mut simulation = Self {
-            nodes: scenario.replicas.iter().enumerate().map(node).collect(),
+            nodes: (0..count).map(|index| SimulatedNode::new(NodeId::at(index), &scenario, seed)).collect(),
             shared_liveness: PeerLiveness::all_up(count),
             topology: scenario.topology(),
             network: scenario.network.clone(),
@@ -144,6 +156,8 @@ impl Simulation {
             client_specs: Arc::new(scenario.clients.clone()),
             keys: Arc::new(scenario.keys.clone()),
             names: DisplayNames::new(&scenario),
+            etcd: LockStore::new(scenario.settings.sql()),
+            health_checks: Vec::new(),
             scenario,
             seed,
             now: SimTime::ZERO,
@@ -172,6 +186,7 @@ impl Simulation {
         simulation.put_initial_values();
         simulation.start_gossip();
         simulation.start_replicas();
+        simulation.start_health_checks();
         if simulation.scenario.workload.is_some() {
             simulation.start_workload();
         }
@@ -262,6 +277,7 @@ impl Simulation {
             ScheduledEvent::Timeout(op) => self.on_timeout(op),
             ScheduledEvent::ReadRetry(op) => self.retry_read(op),
             ScheduledEvent::WorkloadOperation { era } => self.submit_workload_operation(era),
+            ScheduledEvent::HealthCheck => self.check_health(),
         }
         mem::swap(&mut self.facts, facts);
         true
@@ -360,6 +376,9 @@ impl Simulation {
             seed: self.seed,
             next_write: &mut self.next_write,
             master: &mut self.master,
+            etcd: &mut self.etcd,
+            partitions: &self.partitions,
+            network: &self.network,
         };
         action(replica, &mut inputs, &mut outputs);
         let mut stored = false;

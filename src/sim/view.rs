@@ -13,7 +13,7 @@ use crate::{
     protocol::{MessageKind, RoleLabel},
 };
 
-use super::{DisplayNames, MemberView, Simulation, client::ClientState};
+use super::{DisplayNames, MemberView, Simulation, SqlServerView, client::ClientState};
 
 /// The cluster at one instant.
 #[derive(Debug, Clone)]
@@ -117,6 +117,8 @@ pub struct ReplicaView {
     pub role_label: Option<RoleLabel>,
     /// Its state as a member of a replica set; `None` under other protocols.
     pub member: Option<MemberView>,
+    /// Its state as a server of PostgreSQL or MariaDB; `None` under other protocols.
+    pub sql: Option<SqlServerView>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -227,6 +229,7 @@ impl Simulation {
                 role
             },
             member: self.member_view(id),
+            sql: self.sql_view(id),
         }
     }
 
@@ -263,7 +266,8 @@ impl Simulation {
             let idle = kind.is_gossip()
                 && !matches!(blocked_by, Some(BlockedBy::Held(_)))
                 && !self.carries_new_data(message)
-                && !self.is_awaited(message);
+                && !self.is_awaited(message)
+                && !self.confirms_commit(message);
             (!idle).then_some(MessageView {
                 id: message.id,
                 from: message.from,

@@ -2,7 +2,7 @@
 
 use crate::{
     action::{
-        OperationKind,
+        OperationKind, PromotionMethod,
         level::{ConsistencyLevel, LevelError},
     },
     base::{NodeId, SimDuration},
@@ -41,6 +41,11 @@ pub trait ProtocolPolicy {
     /// Whether these settings mean anything under it.
     fn supports(&self, settings: SettingGroup) -> bool;
 
+    /// False for a setting of this protocol that this system lacks; `key` is its name in presets.
+    fn has_key(&self, _key: &str) -> bool {
+        true
+    }
+
     /// The resolution of concurrent versions; `None` if the key decides.
     fn conflicts(&self) -> Option<ConflictResolution> {
         Some(ConflictResolution::LogOrder)
@@ -62,6 +67,11 @@ pub trait ProtocolPolicy {
 
     /// The error and help for a script with a setting that this protocol lacks; `None` if they depend on the setting.
     fn settings_error(&self) -> Option<(&'static str, &'static str)> {
+        None
+    }
+
+    /// Why this way to promote a replica is impossible here, and what to write instead.
+    fn promotion_error(&self, _how: PromotionMethod) -> Option<(&'static str, &'static str)> {
         None
     }
 
@@ -87,6 +97,11 @@ pub trait ProtocolPolicy {
 
     /// Whether a replica that was frozen drops what waited for longer than a client does.
     fn drops_expired_requests(&self) -> bool {
+        false
+    }
+
+    /// True if a replica that thaws executes the requests that clients sent it meanwhile.
+    fn keeps_requests_while_frozen(&self) -> bool {
         false
     }
 
@@ -119,6 +134,8 @@ pub enum SettingGroup {
     Levels,
     /// The number of good replicas that a write needs, and the lag of a good replica.
     GoodReplicas,
+    /// How long standbys take to apply writes, and which of them are synchronous.
+    Standbys,
 }
 
 /// What of a replica's data outlives a crash.

@@ -12,16 +12,17 @@ use crate::{
     protocol::{
         leaderless::policy::{CoordinatorRule, LeaderlessPolicy, ReadRepair},
         primary::policy::{PrimaryAccess, ReadPreference},
+        sql::policy::{SemiSyncMode, SynchronousCommit},
         table::{each_protocol, type_in},
     },
 };
 
 macro_rules! protocols {
-    ($($(#[$doc:meta])* $protocol:ident $folder:ident { policy: $($policy:ident)+, $($_rest:tt)* })*) => {
+    ($($protocol:ident $folder:ident { policy: $($policy:ident)+, $($_rest:tt)* })*) => {
         /// Who takes writes.
         #[derive(Debug, Clone, PartialEq)]
         pub enum Protocol {
-            $($(#[$doc])* $protocol(type_in!(crate::protocol::$folder::policy, $($policy)+)),)*
+            $($protocol(type_in!(crate::protocol::$folder::policy, $($policy)+)),)*
         }
 
         /// The questions that every step asks, without a virtual call.
@@ -77,7 +78,7 @@ pub trait EnumOption: Copy + PartialEq + Into<ProtocolOption> + 'static {
 /// What an editor shows; `Type key in Protocol`, for the field `key` of its policy, which is also the key in presets; and each
 /// value, with its text in the log and its explanation.
 macro_rules! rules {
-    ($($(#[doc = $doc:literal])* $rule:ident $key:ident in $protocol:ident {
+    ($($(#[doc = $doc:literal])* $rule:ident $key:ident in $($protocol:ident)|+ {
         $($value:ident $told:literal $means:literal,)*
     })*) => {
         /// A rule of a protocol that has one word for each of its values.
@@ -101,13 +102,13 @@ macro_rules! rules {
             }
 
             pub(in crate::action) fn is_in(self, protocol: &Protocol) -> bool {
-                match self { $(Self::$rule(_) => matches!(protocol, Protocol::$protocol(_)),)* }
+                match self { $(Self::$rule(_) => $rule::of(protocol).is_some(),)* }
             }
 
             /// Leaves a protocol without such a rule as it is.
             pub(in crate::action) fn set(self, protocol: &mut Protocol) {
                 match (self, protocol) {
-                    $((Self::$rule(value), Protocol::$protocol(policy)) => policy.$key = value,)*
+                    $($((Self::$rule(value), Protocol::$protocol(policy)) => policy.$key = value,)+)*
                     _ => {}
                 }
             }
@@ -129,7 +130,10 @@ macro_rules! rules {
             const ALL: &'static [Self] = &[$(Self::$value),*];
 
             fn of(protocol: &Protocol) -> Option<Self> {
-                if let Protocol::$protocol(policy) = protocol { Some(policy.$key) } else { None }
+                match protocol {
+                    $(Protocol::$protocol(policy) if policy.has_key(stringify!($key)) => Some(policy.$key),)+
+                    _ => None,
+                }
             }
 
             fn name(self) -> &'static str {
@@ -162,7 +166,7 @@ rules! {
         Replica "only replicas of the key coordinate" "a replica without a copy hands the request on to one that has it",
     }
     /// Under a primary: who answers reads.
-    ReadPreference reads_from in Primary {
+    ReadPreference reads_from in Primary | Sql {
         Primary "only the primary answers reads" "only who takes itself for the primary answers reads",
         Any "every replica answers reads" "every member answers reads: a replica may be behind its primary",
     }
@@ -170,5 +174,19 @@ rules! {
     PrimaryAccess access in Primary {
         ReadWrite "the primary accepts writes" "the primary accepts reads and writes",
         ReadOnly "the primary is read-only" "the primary refuses writes, and still answers reads",
+    }
+    /// PostgreSQL: what a commit waits for.
+    SynchronousCommit synchronous_commit in Sql {
+        Off "synchronous_commit = off" "a commit waits for no disk: a crash loses the last 0.3 s",
+        Local "synchronous_commit = local" "a commit waits for the primary's disk, and for no standby",
+        RemoteWrite "synchronous_commit = remote_write" "a commit waits until the synchronous standbys, if any, have received it",
+        On "synchronous_commit = on" "a commit waits until the synchronous standbys, if any, have it on disk",
+        RemoteApply "synchronous_commit = remote_apply" "a commit waits until the synchronous standbys, if any, have applied it",
+    }
+    /// MariaDB: whether a commit waits until one replica has received it.
+    SemiSyncMode semi_sync in Sql {
+        Off "semi-synchronous commits off" "a commit waits for no replica",
+        AfterCommit "semi-synchronous commits, AFTER_COMMIT" "a commit waits for one replica's receipt, and others see its row meanwhile",
+        AfterSync "semi-synchronous commits, AFTER_SYNC" "a commit waits for one replica's receipt, and hides its row meanwhile",
     }
 }

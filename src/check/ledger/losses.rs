@@ -24,9 +24,11 @@ pub struct Loss {
     pub why: Cow<'static, str>,
 }
 
-/// True if a message or a hint can still bring this write to a replica.
+/// True if a message, a hint or the log of a standby can still bring this write to a replica.
 pub(super) fn is_on_its_way(version: &Version, simulation: &Simulation) -> bool {
-    simulation.may_still_spread(version) || simulation.is_hinted(version)
+    simulation.may_still_spread(version)
+        || simulation.is_hinted(version)
+        || simulation.is_only_logged(version)
 }
 
 impl KeyHistory {

@@ -412,10 +412,8 @@ impl Ledger {
         at: RunPosition,
         simulation: &Simulation,
     ) {
-        use OperationOutcome::{CoordinatorCrashed, Disconnected, TimedOut};
         self.tally.refused += u64::from(outcome.is_refusal());
-        self.tally.timed_out +=
-            u64::from(matches!(outcome, TimedOut { .. } | CoordinatorCrashed | Disconnected));
+        self.tally.timed_out += u64::from(outcome.is_uncertain());
         let history = &mut self.keys[request.key.index()];
         if let Some(record) = request.version.as_ref().and_then(|version| history.record_mut(version.id)) {
             record.reply = WriteReply::Failed;

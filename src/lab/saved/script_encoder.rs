@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use crate::{
     action::{
-        AntiEntropy, CausalContext, ClientChange, ClientOperation, ClientPolicy, ClientSpec, Command,
-        ConsistencyLevel, HealTarget, KeyOperation, MessageFault, PromotionMethod, ReplicaWait,
+        AdminOrder, AntiEntropy, CausalContext, ClientChange, ClientOperation, ClientPolicy, ClientSpec,
+        Command, ConsistencyLevel, HealTarget, KeyOperation, MessageFault, PromotionMethod, ReplicaWait,
         ReplicationFactor, RoutingPolicy, SettingChange, WritePrecondition,
     },
     base::{ClientId, NodeId},
@@ -58,6 +58,10 @@ impl<'a> ScriptEncoder<'a> {
                     PromotionMethod::Hand => file::PromoteStep::Named(replica),
                     by => file::PromoteStep::By(file::PromotionConfig { replica, by }),
                 });
+            }
+            Command::Admin(node, AdminOrder { task, primary, duration }) => {
+                let primary = primary.map(|primary| self.node(primary));
+                step.admin = Some(file::AdminStep { at: self.node(node), task, primary, duration });
             }
             Command::Repair(node) => {
                 step.repair = Some(node.map_or_else(|| "all".into(), |node| self.node(node)));
@@ -246,6 +250,13 @@ impl<'a> ScriptEncoder<'a> {
                     })
                 };
                 step.anti_entropy = Some(rules.map_or(AntiEntropyConfig::Off(OffKeyword::Off), on));
+            }
+            SettingChange::Apply { standby, delay } => {
+                (step.apply, step.standby) = (Some(latency(delay)), standby.map(|node| self.node(node)));
+            }
+            SettingChange::StandbyNames(names) => {
+                step.synchronous_standby_names =
+                    Some(names.text(|node| &self.scenario.replicas[node.index()].name));
             }
             SettingChange::Timeout(timeout) => step.timeout = Some(timeout),
             SettingChange::MinReplicas(count) => step.min_replicas = Some(count.into()),

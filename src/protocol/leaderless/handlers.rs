@@ -77,7 +77,7 @@ impl ReplicaProtocol for LeaderlessReplica {
             Timer::GiveUp { op, .. } => {
                 self.abandon(op, ctx.inputs.placement);
             }
-            Timer::Primary(_) | Timer::Periodic | Timer::Heartbeat => {}
+            Timer::Primary(_) | Timer::Sql(_) | Timer::Periodic | Timer::Heartbeat => {}
         }
     }
 
@@ -85,7 +85,7 @@ impl ReplicaProtocol for LeaderlessReplica {
         match order {
             AdminCommand::Exchange(settings) => self.start_round(settings, ctx),
             AdminCommand::Repair => self.repair(ctx),
-            AdminCommand::Promote(_) => {}
+            AdminCommand::Promote(_) | AdminCommand::Sql(_) | AdminCommand::Reload => {}
         }
     }
 

@@ -59,7 +59,7 @@ impl ProtocolPolicy for LeaderlessPolicy {
     }
 
     fn supports(&self, knobs: SettingGroup) -> bool {
-        knobs != SettingGroup::GoodReplicas
+        matches!(knobs, SettingGroup::Copies | SettingGroup::Levels)
     }
 
     fn conflicts(&self) -> Option<ConflictResolution> {

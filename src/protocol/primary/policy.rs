@@ -207,19 +207,6 @@ impl PrimaryPolicy {
         self.priorities.get(node.index()).copied().unwrap_or(Self::DEFAULT_PRIORITY)
     }
 
-    /// Why this way to promote a member is impossible here, and what to write instead.
-    pub(crate) fn promotion_error(&self, how: PromotionMethod) -> Option<(&'static str, &'static str)> {
-        match (how, &self.failover) {
-            (PromotionMethod::Sentinel, FailoverMode::Manual | FailoverMode::Members { .. }) => {
-                Some(("no monitors watch here", "write `by: hand`, or set `failover`"))
-            }
-            (PromotionMethod::Failover, FailoverMode::Members { .. }) => {
-                Some(("the members elect their primary here", "write `by: hand`, or stop the primary"))
-            }
-            _ => None,
-        }
-    }
-
     pub fn monitors(&self) -> Option<&MonitorRules> {
         match &self.failover {
             FailoverMode::Monitors(monitors) => Some(monitors),
@@ -258,7 +245,7 @@ impl ProtocolPolicy for PrimaryPolicy {
     }
 
     fn supports(&self, knobs: SettingGroup) -> bool {
-        knobs != SettingGroup::Copies
+        matches!(knobs, SettingGroup::Levels | SettingGroup::GoodReplicas)
     }
 
     fn conflicts(&self) -> Option<ConflictResolution> {
@@ -290,6 +277,18 @@ impl ProtocolPolicy for PrimaryPolicy {
             "write `majority` to read only what a majority has, or `one`; `reads_from` says who answers";
         let problem = ("under a primary a read asks one replica", help);
         (operation == Some(OperationKind::Read) && !is_read_concern).then_some(problem)
+    }
+
+    fn promotion_error(&self, how: PromotionMethod) -> Option<(&'static str, &'static str)> {
+        match (how, &self.failover) {
+            (PromotionMethod::Sentinel, FailoverMode::Manual | FailoverMode::Members { .. }) => {
+                Some(("no monitors watch here", "write `by: hand`, or set `failover`"))
+            }
+            (PromotionMethod::Failover, FailoverMode::Members { .. }) => {
+                Some(("the members elect their primary here", "write `by: hand`, or stop the primary"))
+            }
+            _ => None,
+        }
     }
 
     fn has_single_responder(&self) -> bool {

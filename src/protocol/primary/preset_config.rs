@@ -21,6 +21,8 @@ use crate::{
 
 pub mod multi_region;
 
+pub use multi_region::MultiRegionConfig;
+
 /// Sentinel: `down-after-milliseconds`, 30 s.
 const DOWN_AFTER: SimDuration = SimDuration::secs(30);
 

@@ -11,6 +11,7 @@ use crate::{
             ConnectionState, FollowerState, MemberRole, MemberState, MessagePayload, ReplicaSetMember,
             ReplicaSetMessage, ReplicationId,
         },
+        sql::SqlServer,
     },
     sim::{NetworkMessage, Simulation},
 };
@@ -118,7 +119,8 @@ impl Simulation {
     /// The members that are up and believe that they are primary.
     pub fn primaries(&self) -> impl Iterator<Item = NodeId> {
         self.node_ids().filter(|node| {
-            self.is_up(*node) && self.member_state(*node).is_some_and(|it| it.role == MemberRole::Primary)
+            let is_member = || self.member_state(*node).is_some_and(|it| it.role == MemberRole::Primary);
+            self.is_up(*node) && (is_member() || self.sql_server(*node).is_some_and(SqlServer::takes_writes))
         })
     }
 
@@ -128,6 +130,11 @@ impl Simulation {
 
     /// Another primary of the same set, with a later term.
     pub fn promoted_after(&self, node: NodeId) -> Option<NodeId> {
+        if let Some(since) = self.sql_server(node).map(SqlServer::promoted_at) {
+            return self
+                .primaries()
+                .find(|other| self.sql_server(*other).is_some_and(|it| it.promoted_at() > since));
+        }
         let group = self.member(node)?.group();
         self.primaries().find(|other| group.contains(other) && self.term(*other) > self.term(node))
     }

@@ -1,6 +1,9 @@
 //! Events in a replica set, as facts report them, and the state of its members.
 
-use crate::base::{LocalTime, NodeId, SimDuration, WriteId};
+use crate::{
+    base::{LocalTime, NodeId, SimDuration, WriteId},
+    protocol::sql::SqlEvent,
+};
 
 use super::{EpochHistory, ReplicationId};
 
@@ -31,6 +34,8 @@ pub enum ReplicationEvent {
     StartedElection { term: u64 },
     /// The member wrote a snapshot to its disk.
     Saved { offset: u64 },
+    /// An event of PostgreSQL, Patroni or MariaDB.
+    Sql(SqlEvent),
 }
 
 /// How a member became primary.

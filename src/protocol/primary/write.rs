@@ -8,13 +8,13 @@
 use std::{mem, sync::Arc};
 
 use crate::{
-    action::{
-        CausalContext, DisconnectedReads, KeyOperation, NonPrimaryWrites, PrimaryAccess, ReadPreference,
-        WritePrecondition,
+    action::{DisconnectedReads, KeyOperation, NonPrimaryWrites, PrimaryAccess, ReadPreference},
+    base::{KeyId, OperationId, SimDuration},
+    data::{Timestamp, Value, Version},
+    protocol::{
+        ClientRequest, OperationOutcome, ReplicaOutput, actor,
+        in_order::{apply_update, check_precondition},
     },
-    base::{KeyId, OperationId, SimDuration, WriteId},
-    data::{KeyState, Timestamp, Value, Version},
-    protocol::{ClientRequest, OperationOutcome, ReplicaOutput, actor, in_order::apply_update},
 };
 
 use super::{
@@ -234,17 +234,5 @@ pub(super) fn reply(request: &ClientRequest, answer: OperationOutcome, ctx: &mut
         ctx.reply(op, answer);
     } else {
         ctx.send(client, ReplicaSetMessage::ForwardReply { op, answer });
-    }
-}
-
-/// True if the condition of a conditional write holds, or if the write has none.
-fn check_precondition(context: &CausalContext, held: &KeyState, last_read: Option<WriteId>) -> bool {
-    match context {
-        CausalContext::Last | CausalContext::None | CausalContext::Vector(_) => true,
-        CausalContext::Conditional(WritePrecondition::Absent) => {
-            held.versions().iter().all(|version| version.value.is_tombstone())
-        }
-        CausalContext::Conditional(WritePrecondition::LastRead) => held.newest() == last_read,
-        CausalContext::Conditional(WritePrecondition::Version(write)) => held.newest() == Some(*write),
     }
 }

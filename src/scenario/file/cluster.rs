@@ -15,7 +15,7 @@ use super::{
 };
 
 /// The replicas and how they replicate.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ClusterConfig {
     /// How many replicas, or their names, or a map for each. Default: 3, named `a`, `b`, `c`.

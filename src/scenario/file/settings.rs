@@ -63,6 +63,12 @@ pub struct SettingsStep {
     pub min_replicas: Option<u64>,
     /// Under a primary: how long ago a good replica may have been heard from.
     pub max_lag: Option<SimDuration>,
+    /// PostgreSQL and MariaDB: how long a replica takes to apply the writes that it receives from now on.
+    pub apply: Option<LatencyConfig>,
+    /// The replica whose `apply` changes. Default: all.
+    pub standby: Option<String>,
+    /// PostgreSQL: the standbys that must confirm a commit, such as `ANY 1 (db2, db3)`; `""` for none.
+    pub synchronous_standby_names: Option<String>,
     // The table of `ProtocolOptions` has their descriptions.
     #[serde(flatten)]
     pub rules: ProtocolOptions,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    action::{CausalContext, NodeFault, PromotionMethod, WorkloadSwitch},
+    action::{AdminTask, CausalContext, NodeFault, PromotionMethod, WorkloadSwitch},
     base::SimDuration,
 };
 
@@ -100,6 +100,8 @@ pub struct StepConfig {
     pub set: Option<SettingsStep>,
     /// Makes a replica the primary.
     pub promote: Option<PromoteStep>,
+    /// An administrator acts on a server of PostgreSQL or MariaDB.
+    pub admin: Option<AdminStep>,
     /// Starts or stops the workload.
     pub workload: Option<WorkloadSwitch>,
 
@@ -337,6 +339,22 @@ pub struct PartitionConfig {
     pub to: Option<String>,
     /// What `heal` calls it. Default: no name, only `heal: all` undoes it.
     pub name: Option<String>,
+}
+
+/// An administrator acts on a server of PostgreSQL or MariaDB.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct AdminStep {
+    /// The server.
+    pub at: String,
+    /// The task.
+    #[serde(rename = "do")]
+    pub task: AdminTask,
+    /// The server to follow. Stands beside `follow`, `rewind` and `copy`.
+    pub primary: Option<String>,
+    /// How long the query runs. Stands beside `long_query`.
+    #[serde(rename = "for")]
+    pub duration: Option<SimDuration>,
 }
 
 /// Moves a replica's clock.

@@ -2,8 +2,8 @@
 
 use crate::{
     action::{
-        CausalContext, Command, ConsistencyLevel, OperationKind, PromotionMethod, Protocol, SettingChange,
-        WritePrecondition,
+        CausalContext, Command, ConsistencyLevel, OperationKind, PromotionMethod, Protocol, ProtocolOption,
+        SettingChange, WritePrecondition,
     },
     scenario::{
         file::{PromoteStep, PromotionConfig},
@@ -28,9 +28,18 @@ impl PresetResolver<'_> {
     }
 
     pub(crate) fn require_primary(&mut self, at: PathRef) {
-        if self.settings.primary().is_none() {
+        if self.settings.primary().is_none() && self.settings.sql().is_none() {
             let help = "describe it in the cluster: `replication: {primary: {}}`";
             self.add_error(at, "no replica is primary here", help);
+        }
+    }
+
+    /// For Redis's WAIT.
+    pub(crate) fn require_replica_set(&mut self, at: PathRef) {
+        self.require_primary(at);
+        if self.settings.sql().is_some() {
+            let help = "remove it: `synchronous_commit` or `semi_sync` says what a commit waits for";
+            self.add_error(at, "a SQL database has no WAIT", help);
         }
     }
 
@@ -40,8 +49,7 @@ impl PresetResolver<'_> {
             PromoteStep::Named(name) => (name, PromotionMethod::Hand),
             PromoteStep::By(PromotionConfig { replica, by }) => (replica, *by),
         };
-        if let Some((message, help)) = self.settings.primary().and_then(|policy| policy.promotion_error(how))
-        {
+        if let Some((message, help)) = self.settings.protocol.promotion_error(how) {
             self.add_error(&at.key("by"), message, help);
         }
         if self.settings.regions().is_some() {
@@ -91,6 +99,18 @@ impl PresetResolver<'_> {
             (Protocol::Primary(_), SettingChange::AntiEntropy(_)) => {
                 let message = "under a primary nothing is left to compare";
                 ("anti_entropy", message, "replicas follow their primary: remove it")
+            }
+            (_, SettingChange::Apply { .. }) => return self.require_sql(&at.key("apply")),
+            (_, SettingChange::StandbyNames(_)) => {
+                return self.require_sql(&at.key("synchronous_standby_names"));
+            }
+            (
+                _,
+                SettingChange::Protocol(
+                    rule @ (ProtocolOption::SynchronousCommit(_) | ProtocolOption::SemiSyncMode(_)),
+                ),
+            ) => {
+                return self.require_sql(&at.key(rule.key()));
             }
             (_, SettingChange::MinReplicas(_)) => return self.require_primary(&at.key("min_replicas")),
             (_, SettingChange::MaxLag(_)) => return self.require_primary(&at.key("max_lag")),

@@ -75,6 +75,7 @@ impl PresetResolver<'_> {
             StepConfig { skew: Some(skew), .. } => self.skew_clock(skew, state, &at.key("skew")),
             StepConfig { message: Some(message), .. } => self.message(message, &at.key("message")),
             StepConfig { promote: Some(promote), .. } => self.promote(promote, &at.key("promote")),
+            StepConfig { admin: Some(admin), .. } => self.admin(admin, &at.key("admin")),
             StepConfig { workload: Some(switch), .. } => {
                 self.switch_workload(*switch, state, &at.key("workload"))
             }

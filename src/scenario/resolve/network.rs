@@ -106,7 +106,7 @@ impl PresetResolver<'_> {
         None
     }
 
-    pub(super) fn delay(&mut self, latency: &LatencyConfig, at: PathRef) -> LatencyDistribution {
+    pub(crate) fn delay(&mut self, latency: &LatencyConfig, at: PathRef) -> LatencyDistribution {
         match latency {
             LatencyConfig::Fixed(span) => LatencyDistribution::Fixed(self.span(*span, at)),
             LatencyConfig::Drawn(distribution) => self.distribution(distribution, at),

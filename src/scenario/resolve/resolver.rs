@@ -251,7 +251,7 @@ impl PresetResolver<'_> {
         self.span_at_least(span, SimDuration(1), what, at)
     }
 
-    fn span_at_least(
+    pub(crate) fn span_at_least(
         &mut self,
         written: SimDuration,
         min: SimDuration,

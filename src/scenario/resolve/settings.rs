@@ -70,6 +70,7 @@ impl PresetResolver<'_> {
         if let Some(lag) = step.max_lag {
             settings.push(SettingChange::MaxLag(self.period(lag, "a lag", &at.key("max_lag"))));
         }
+        settings.extend(self.sql_settings(step, at));
         settings.extend(step.rules.all().map(SettingChange::Protocol));
         if let Some(anti_entropy) = &step.anti_entropy {
             let at = at.key("anti_entropy");
@@ -317,7 +318,7 @@ impl PresetResolver<'_> {
 
     /// WAIT after a write.
     pub(super) fn wait(&mut self, wait: &ReplicaWaitConfig, at: PathRef) -> ReplicaWait {
-        self.require_primary(at);
+        self.require_replica_set(at);
         if self.settings.regions().is_some() {
             self.no_write_level(at);
         }

@@ -25,6 +25,7 @@ fn turned_by(command: &Command) -> &'static [Knob] {
             SettingChange::MinReplicas(_) => &[Knob::MinReplicas],
             SettingChange::MaxLag(_) => &[Knob::MaxLag],
             SettingChange::Protocol(rule) => called_as(*rule),
+            SettingChange::Apply { .. } | SettingChange::StandbyNames(_) => &[],
             SettingChange::Hints(_) => &[Knob::Hints, Knob::HintHolder],
         },
         Command::SetLink { change, .. } => match change {
@@ -45,6 +46,7 @@ fn turned_by(command: &Command) -> &'static [Knob] {
         | Command::Leave(_)
         | Command::SetClient { .. }
         | Command::Promote(..)
+        | Command::Admin(..)
         | Command::Workload(_) => &[],
     }
 }

@@ -1,0 +1,109 @@
+//! A server carries out the orders of an administrator.
+
+use super::{
+    ApplyState, ProcessState, ReceiverState, SqlError, SqlEvent, SqlRole, SqlServer,
+    context::SqlContext,
+    log::LogRecord,
+    message::SqlMessageBody,
+    policy::{AdminOrder, AdminTask as Task},
+    replica::CopyKind,
+};
+use crate::base::{NodeId, SimDuration};
+
+/// Patroni has looked at the lock 7 to 12 s after its start (P4).
+const PATRONI_START: SimDuration = SimDuration::secs(9);
+
+impl SqlServer {
+    /// Why the server `me` cannot carry out this order now.
+    pub(crate) fn order_error(
+        &self,
+        me: NodeId,
+        order: AdminOrder,
+        etcd_cut: &[NodeId],
+    ) -> Option<&'static str> {
+        let (is_primary, has_patroni) = (self.role == SqlRole::Primary, self.patroni.round_at.is_some());
+        match order.task {
+            task if task.needs_primary() && order.primary.is_none_or(|primary| primary == me) => {
+                Some("name another server as its primary")
+            }
+            Task::Copy if self.patroni.holds_lock => Some("it holds Patroni's lock"),
+            Task::Follow | Task::Rewind | Task::Copy => None,
+            Task::StartDatabase => (!self.is_down()).then_some("its database runs already"),
+            Task::KillDatabase => self.is_down().then_some("its database is down already"),
+            Task::KillPatroni => (!has_patroni).then_some("its Patroni is down already"),
+            Task::StartPatroni => has_patroni.then_some("its Patroni runs already"),
+            Task::CutEtcd => etcd_cut.contains(&me).then_some("it is cut off from etcd already"),
+            Task::HealEtcd => (!etcd_cut.contains(&me)).then_some("nobody has cut it off from etcd"),
+            _ if self.process != ProcessState::Running => Some("its database does not run"),
+            Task::Cancel | Task::Terminate => {
+                self.commits.pending.is_empty().then_some("no commit waits there")
+            }
+            Task::Vacuum | Task::VacuumTruncate | Task::PurgeLogs => {
+                (!is_primary).then_some("it is no primary")
+            }
+            Task::MoveAddress => (self.role == SqlRole::Standby).then_some("promote it first"),
+            Task::StopDatabase => None,
+            _ if self.role != SqlRole::Standby => Some("it is no standby"),
+            Task::PauseApply if matches!(self.replay.state, ApplyState::Failed(_) | ApplyState::Ahead) => {
+                Some("an error stops it anyway: make a new copy")
+            }
+            Task::ResumeApply => (self.replay.state != ApplyState::Paused).then_some("nobody has paused it"),
+            _ => None,
+        }
+    }
+
+    /// Why an administrator cannot promote this server now.
+    pub(crate) fn promotion_error(&self) -> Option<&'static str> {
+        match self.role {
+            SqlRole::Promoting(_) => Some("its promotion has begun already"),
+            _ => (!self.is_running()).then_some("its database does not run"),
+        }
+    }
+
+    pub(super) fn carry_out(&mut self, order: AdminOrder, ctx: &mut SqlContext) {
+        ctx.emit(SqlEvent::Ordered(order));
+        let (me, primary) = (ctx.me, order.primary.unwrap_or(ctx.me));
+        match order.task {
+            Task::Follow => self.follow(primary, ctx),
+            Task::Rewind => self.request_copy(primary, CopyKind::Rewind, ctx),
+            Task::Copy => self.request_copy(primary, CopyKind::Full, ctx),
+            Task::MoveAddress => self.broadcast(0, &SqlMessageBody::AddressMoves, ctx),
+            Task::Cancel => self.end_commits(None, ctx),
+            Task::Terminate => self.end_commits(Some(SqlError::SessionTerminated), ctx),
+            Task::LongQuery => {
+                let until = ctx.now + order.duration.unwrap_or(SimDuration::ZERO);
+                self.replay.query_until = self.replay.query_until.max(until);
+            }
+            Task::Vacuum => self.write_note(LogRecord::Cleanup, ctx),
+            Task::VacuumTruncate => self.write_note(LogRecord::Truncate, ctx),
+            Task::PauseApply => self.replay.state = ApplyState::Paused,
+            Task::ResumeApply => {
+                self.replay.state = ApplyState::Running;
+                self.apply_due(ctx);
+            }
+            Task::PauseReceive => {
+                self.disconnect(ctx);
+                self.upstream.state = ReceiverState::Paused;
+            }
+            Task::ResumeReceive => {
+                self.disconnect(ctx);
+                self.upstream.state = ReceiverState::Idle;
+                self.connect(ctx);
+            }
+            Task::PurgeLogs => self.log.remove_old(0, self.stored),
+            Task::StopDatabase => self.begin_stop(SimDuration::ZERO, ctx),
+            Task::KillDatabase => self.kill(ctx),
+            Task::StartDatabase => self.start_database(ctx),
+            Task::KillPatroni => self.stop_patroni(),
+            Task::StartPatroni => self.schedule_round(PATRONI_START, ctx),
+            Task::CutEtcd => ctx.inputs.etcd.unreachable_from.push(me),
+            Task::HealEtcd => ctx.inputs.etcd.unreachable_from.retain(|node| *node != me),
+        }
+    }
+
+    pub(super) fn broadcast(&mut self, number: u64, body: &SqlMessageBody, ctx: &mut SqlContext) {
+        for peer in ctx.peers() {
+            self.send(peer, number, body.clone(), ctx);
+        }
+    }
+}

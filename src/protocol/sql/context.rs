@@ -1,0 +1,66 @@
+//! What a SQL server has at hand while it acts.
+
+use std::ops::{Deref, DerefMut};
+
+use super::{SqlEvent, SqlTimer, policy::SqlPolicy};
+use crate::{
+    base::{NodeId, RandomPurpose, RandomStream, SimDuration, SimTime},
+    protocol::{ReplicaOutput, Timer, primary::ReplicationEvent, replica_protocol::ReplicaContext},
+};
+
+/// The context of every replica, and the rules of SQL servers.
+pub(super) struct SqlContext<'c, 'd, 'a> {
+    replica: &'c mut ReplicaContext<'d, 'a>,
+    pub(super) policy: &'a SqlPolicy,
+    /// By the monotonic clock.
+    pub(super) now: SimTime,
+}
+
+impl<'d, 'a> Deref for SqlContext<'_, 'd, 'a> {
+    type Target = ReplicaContext<'d, 'a>;
+
+    fn deref(&self) -> &Self::Target {
+        self.replica
+    }
+}
+
+impl DerefMut for SqlContext<'_, '_, '_> {
+    fn deref_mut(&mut self) -> &mut Self::Target {
+        self.replica
+    }
+}
+
+impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
+    /// Runs `action` with this context, unless another protocol runs.
+    pub(super) fn run(replica: &'c mut ReplicaContext<'d, 'a>, action: impl FnOnce(&mut Self)) {
+        let (settings, now) = (replica.inputs.settings, SimTime(replica.inputs.monotonic.0));
+        if let Some(policy) = settings.sql() {
+            action(&mut Self { replica, policy, now });
+        }
+    }
+
+    /// Sets a timer, and returns when it runs out.
+    pub(super) fn wake_after(&mut self, after: SimDuration, timer: SqlTimer) -> SimTime {
+        self.replica.set_timer(Timer::Sql(timer), after);
+        self.now + after
+    }
+
+    pub(super) fn wake_at(&mut self, at: SimTime, timer: SqlTimer) -> SimTime {
+        self.wake_after(at.since(self.now), timer)
+    }
+
+    pub(super) fn emit(&mut self, event: SqlEvent) {
+        self.out.push(ReplicaOutput::Replication(ReplicationEvent::Sql(event)));
+    }
+
+    /// This server's draws for the thing with this number.
+    pub(super) fn draws(&self, purpose: RandomPurpose, number: u64) -> RandomStream {
+        self.inputs.seed.stream(purpose, [u64::from(self.me.0), number])
+    }
+
+    /// The other servers.
+    pub(super) fn peers(&self) -> impl Iterator<Item = NodeId> + use<'a> {
+        let me = self.me;
+        self.policy.servers.members.iter().copied().filter(move |node| *node != me)
+    }
+}

@@ -1,0 +1,194 @@
+//! The events of a SQL server, the errors that its clients get, and its timers.
+
+use serde::Serialize;
+
+use super::policy::{AdminOrder, SqlDialect};
+use crate::base::{NodeId, OperationId, WriteId};
+
+/// An event of a SQL server, of its Patroni, or of the balancer's view of it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum SqlEvent {
+    /// An administrator gave this order.
+    Ordered(AdminOrder),
+    /// The server takes writes from now on.
+    Promoted { timeline: u32 },
+    /// Patroni or a moved address made the standby follow `primary`.
+    Repointed { primary: NodeId },
+    /// The standby is connected, and lacks `missed` writes.
+    Connected { primary: NodeId, missed: u64 },
+    /// The standby heard nothing for too long, and gave its connection up.
+    TimedOut { primary: NodeId },
+    /// The other end closed the standby's connection.
+    Disconnected { primary: NodeId },
+    /// The primary heard nothing for too long, and gave its connection to `standby` up.
+    DroppedStandby { standby: NodeId },
+    /// The standby has received writes up to `write`, and will need a noticeable time to apply them.
+    Received { write: WriteId },
+    /// Replication stands still.
+    Failed(ReplicationFault),
+    /// The waiting commit of `write` was cancelled. Its client gets OK, though no standby has confirmed it.
+    CommitCancelled { write: WriteId },
+    /// No replica acknowledged in time. Commits no longer wait.
+    SemiSyncSuspended,
+    /// A replica has the whole log. Commits wait again.
+    SemiSyncResumed,
+    /// A long query needs rows that the log removes, so the standby applies nothing.
+    QueryBlocksApply,
+    /// The standby cancelled the long query (40001).
+    QueryCancelled,
+    /// The database accepts connections again.
+    Ready,
+    /// The database has stopped, while its host goes on.
+    DatabaseStopped,
+    /// The standby does not start, as its log has diverged from its primary's.
+    StartRefused,
+    /// `pg_rewind` made the server's data equal to that of `from`.
+    Rewound { from: NodeId },
+    /// `pg_rewind` failed: the server's log no longer reaches back to the last common checkpoint.
+    RewindFailed,
+    /// A new copy of `from` replaced the server's data.
+    Copied { from: NodeId },
+    /// Patroni took the leader lock.
+    TookLock,
+    /// Patroni no longer reaches etcd.
+    LostEtcd,
+    /// Patroni stops its primary.
+    Demoted(DemotionCause),
+    /// The lock is free, but this standby is too far behind to take it.
+    TooFarBehind,
+    /// Patroni gave a switchover to `candidate` up.
+    SwitchoverRefused { candidate: NodeId },
+    /// Patroni chose the standbys that confirm commits: `count` of them, `first` among them.
+    ChoseStandbys { first: Option<NodeId>, count: u16 },
+    /// The balancer added the server to a pool.
+    Offered(ServerPool),
+    /// The balancer removed the server from a pool.
+    Withdrawn(ServerPool),
+}
+
+impl SqlEvent {
+    /// As exports spell it.
+    pub fn name(self) -> &'static str {
+        serde_variant::to_variant_name(&self).unwrap_or_default()
+    }
+}
+
+/// A pool of the load balancer, named after Patroni's health check.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ServerPool {
+    Primary,
+    Replica,
+}
+
+/// Why Patroni stops a primary.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum DemotionCause {
+    EtcdUnreachable,
+    LockTaken,
+    Switchover,
+}
+
+/// Why a standby gets no further. Its readers notice none of these.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ReplicationFault {
+    /// The standby has entries that its primary lacks (MariaDB: 1236).
+    Diverged,
+    /// The primary has removed entries that the standby needs (MariaDB: 1236).
+    LogRemoved,
+    /// MariaDB 1062: the primary inserts a row that the replica has.
+    DuplicateKey,
+    /// MariaDB 1032: the primary changes a row that the replica lacks.
+    MissingRow,
+    /// MariaDB 1950: the replica has used the number of the next transaction itself.
+    OutOfOrder,
+}
+
+impl ReplicationFault {
+    /// MariaDB's error number. PostgreSQL only writes a line to its log.
+    pub fn mariadb_code(self) -> u16 {
+        match self {
+            Self::Diverged | Self::LogRemoved => 1236,
+            Self::DuplicateKey => 1062,
+            Self::MissingRow => 1032,
+            Self::OutOfOrder => 1950,
+        }
+    }
+}
+
+/// An error that a client of a SQL database gets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum SqlError {
+    /// A write reached a standby.
+    ReadOnly,
+    StartingUp,
+    ShuttingDown,
+    /// The server ended the session while its commit waited. The row stays.
+    SessionTerminated,
+    /// The write waited too long for the lock on its row.
+    LockTimeout,
+    /// The server did not apply the client's last write in time.
+    PositionNotReached,
+    /// The balancer offers no server.
+    NoServer,
+}
+
+impl SqlError {
+    /// As exports spell it.
+    pub fn name(self) -> &'static str {
+        serde_variant::to_variant_name(&self).unwrap_or_default()
+    }
+
+    /// PostgreSQL's SQLSTATE or MariaDB's error number; `None` where the real error has none.
+    pub fn code(self, dialect: SqlDialect) -> Option<&'static str> {
+        let (postgres, mariadb) = match self {
+            Self::ReadOnly => ("25006", "1290"),
+            Self::StartingUp | Self::ShuttingDown => ("57P03", "2002"),
+            Self::SessionTerminated => ("57P01", "2013"),
+            Self::LockTimeout => ("55P03", "1205"),
+            Self::PositionNotReached | Self::NoServer => return None,
+        };
+        Some(if dialect == SqlDialect::Postgres { postgres } else { mariadb })
+    }
+}
+
+/// A timer of a SQL server. Its handler checks that it is still wanted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SqlTimer {
+    /// TCP sends unacknowledged packets to this standby again.
+    Retransmit(NodeId),
+    /// The primary checks its connection to this standby.
+    CheckStandby(NodeId),
+    /// The standby checks its connection, or tries to connect.
+    CheckPrimary,
+    /// The primary's disk has the whole log.
+    FlushOwnLog,
+    /// The standby stores or applies the entries that are due.
+    Apply,
+    /// The primary writes a note of its own, if it has been active.
+    Note,
+    /// The process of this commit runs again.
+    WakeWriter(OperationId),
+    /// This request has waited too long for a row lock or a log position.
+    WaitTimeout(OperationId),
+    /// This commit has waited too long for a replica.
+    SemiSyncTimeout(OperationId),
+    /// A start, a stop or a promotion may be complete.
+    Transition,
+    /// The virtual address has reached this server.
+    AddressMoved(NodeId),
+    PatroniRound,
+    /// Patroni stops waiting for the answers of the other members.
+    PollTimeout,
+}
+
+impl SqlTimer {
+    /// See [`crate::protocol::Timer::continues_work`].
+    pub(in crate::protocol) fn continues_work(self) -> bool {
+        matches!(self, Self::Apply | Self::WakeWriter(_) | Self::SemiSyncTimeout(_) | Self::Transition)
+    }
+}

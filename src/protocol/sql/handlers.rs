@@ -1,0 +1,196 @@
+//! The trait [`ReplicaProtocol`] for a SQL server.
+
+use super::{
+    ProcessState, ReceiverState, SqlEvent, SqlRole, SqlServer, SqlTimer,
+    context::SqlContext,
+    log::LogRecord,
+    message::{SqlMessage, SqlMessageBody as Body},
+};
+use crate::{
+    action::ClusterSettings,
+    base::{NodeId, OperationId, RandomPurpose, SimDuration},
+    protocol::{
+        AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaOutput, RoleLabel, Timer,
+        chain::ChainMaster,
+        replica_protocol::{ReplicaContext, ReplicaProtocol},
+    },
+};
+
+/// An active PostgreSQL primary writes a note of its own at this interval (PostgreSQL 3, 29).
+const NOTE_INTERVAL: SimDuration = SimDuration::secs(15);
+/// Standbys reach the new holder of a virtual address after this time (PostgreSQL 28).
+const ADDRESS_MOVE: SimDuration = SimDuration::secs(3);
+
+impl SqlServer {
+    /// Runs `action`, then everything that waited for its effect.
+    fn act(&mut self, ctx: &mut ReplicaContext, action: impl FnOnce(&mut Self, &mut SqlContext)) {
+        SqlContext::run(ctx, |ctx| {
+            action(self, ctx);
+            self.complete_transition(ctx);
+            self.release_commits(ctx);
+            self.resume_requests(ctx);
+        });
+    }
+
+    /// Sets the periodic timers of the host, each at a phase of its own.
+    fn start_host(&mut self, first_round: SimDuration, ctx: &mut SqlContext) {
+        let mut phases = ctx.draws(RandomPurpose::CronPhase, ctx.now.0);
+        if ctx.policy.is_postgres() {
+            ctx.wake_after(SimDuration(phases.below(NOTE_INTERVAL.0)), SqlTimer::Note);
+        }
+        if ctx.policy.patroni.is_some() {
+            self.schedule_round(SimDuration(phases.below(first_round.0.max(1))), ctx);
+        }
+    }
+
+    fn receive(&mut self, from: NodeId, message: &SqlMessage, ctx: &mut SqlContext) {
+        let link = (from, message.connection);
+        match &message.body {
+            Body::Connect(log) => self.on_connect(link, log, ctx),
+            Body::RequestCopy => self.on_copy_request(link, ctx),
+            Body::Status { packet, report } => self.on_status(link, (*packet, *report), ctx),
+            Body::CloseByStandby => {
+                if let Some(index) = self.links.iter().position(|it| (it.standby, it.connection) == link) {
+                    self.end_link(index, ctx);
+                }
+            }
+            Body::AddressMoves => {
+                ctx.wake_after(ADDRESS_MOVE, SqlTimer::AddressMoved(from));
+            }
+            Body::EtcdChanged => self.on_etcd_change(ctx),
+            Body::Poll => self.on_poll(link, ctx),
+            Body::PollReply(answer) => self.on_poll_reply(link, *answer, ctx),
+            Body::Entries { .. } | Body::Accept { .. } if !self.is_upstream(link) => {
+                self.send(from, message.connection, Body::CloseByStandby, ctx);
+            }
+            _ if !self.is_upstream(link) => {}
+            Body::Accept { from: start, missed } => self.on_accept(from, (*start, *missed), ctx),
+            Body::Refuse(fault) => self.on_refusal(*fault, ctx),
+            Body::Copy(copy) => self.on_copy(from, copy, ctx),
+            Body::Entries { packet, after, entries } => self.on_entries(*packet, *after, entries, ctx),
+            Body::CloseByPrimary => self.on_close(from, ctx),
+        }
+    }
+
+    fn wake(&mut self, timer: SqlTimer, ctx: &mut SqlContext) {
+        match timer {
+            SqlTimer::Retransmit(standby) => self.retransmit(standby, ctx),
+            SqlTimer::CheckStandby(standby) => self.check_link(standby, ctx),
+            SqlTimer::CheckPrimary => self.check_upstream(ctx),
+            SqlTimer::FlushOwnLog if self.takes_writes() => self.flush(ctx),
+            SqlTimer::Apply => self.apply_due(ctx),
+            SqlTimer::Note => {
+                ctx.wake_after(NOTE_INTERVAL, SqlTimer::Note);
+                if self.takes_writes() && self.log.end().writes > self.commits.noted.writes {
+                    self.write_note(LogRecord::Note, ctx);
+                }
+            }
+            SqlTimer::WakeWriter(op) if self.is_running() => self.complete(op, None, ctx),
+            SqlTimer::WaitTimeout(op) => self.on_wait_timeout(op, ctx),
+            SqlTimer::SemiSyncTimeout(op) => self.on_semi_sync_timeout(op, ctx),
+            SqlTimer::AddressMoved(primary) if self.role == SqlRole::Standby => {
+                ctx.emit(SqlEvent::Repointed { primary });
+                self.follow(primary, ctx);
+            }
+            SqlTimer::PatroniRound => self.on_round_timer(ctx),
+            SqlTimer::PollTimeout => self.end_poll(ctx),
+            SqlTimer::Transition
+            | SqlTimer::FlushOwnLog
+            | SqlTimer::WakeWriter(_)
+            | SqlTimer::AddressMoved(_) => {}
+        }
+    }
+}
+
+impl ReplicaProtocol for SqlServer {
+    fn start(&mut self, ctx: &mut ReplicaContext) {
+        self.act(ctx, |server, ctx| {
+            server.start_host(ctx.policy.patroni.map_or(SimDuration::ZERO, |rules| rules.loop_wait), ctx);
+            (0..server.links.len()).for_each(|index| server.schedule_link_check(index, ctx));
+            if server.upstream.state == ReceiverState::Streaming {
+                server.schedule_upstream_check(ctx);
+            }
+        });
+    }
+
+    fn on_request(&mut self, request: &ClientRequest, ctx: &mut ReplicaContext) {
+        self.act(ctx, |server, ctx| server.serve(request, ctx));
+    }
+
+    fn on_message(&mut self, from: NodeId, body: &ProtocolMessage, ctx: &mut ReplicaContext) {
+        if let ProtocolMessage::Sql(message) = body {
+            self.act(ctx, |server, ctx| server.receive(from, message, ctx));
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut ReplicaContext) {
+        if let Timer::Sql(timer) = timer {
+            self.act(ctx, |server, ctx| server.wake(timer, ctx));
+        }
+    }
+
+    fn on_admin(&mut self, order: AdminCommand, ctx: &mut ReplicaContext) {
+        self.act(ctx, |server, ctx| match (order, ctx.policy.patroni) {
+            (AdminCommand::Sql(order), _) => server.carry_out(order, ctx),
+            (AdminCommand::Promote(_), Some(rules)) => server.request_switchover(&rules, ctx),
+            (AdminCommand::Promote(_), None) => server.promote(ctx),
+            // `act` lets commits go that new settings no longer hold back.
+            (AdminCommand::Reload | AdminCommand::Exchange(_) | AdminCommand::Repair, _) => {}
+        });
+    }
+
+    fn shut_down(&mut self, ctx: &mut ReplicaContext) {
+        self.act(ctx, |server, ctx| {
+            server.stop_now(ctx);
+            if server.patroni.round_at.is_some() {
+                server.release_lock(ctx);
+            }
+        });
+    }
+
+    /// Under Patroni the whole host is gone, and nobody closes its connections.
+    fn crash(&mut self, ctx: &mut ReplicaContext) {
+        self.act(ctx, |server, ctx| {
+            server.kill(ctx);
+            server.stop_patroni();
+            if ctx.policy.patroni.is_some() {
+                ctx.out.retain(|output| !matches!(output, ReplicaOutput::Send { .. }));
+            }
+        });
+    }
+
+    fn lose_disk(&mut self, _: &mut ReplicaContext) {
+        self.lose_data();
+    }
+
+    /// Patroni starts the database itself.
+    fn restart(&mut self, ctx: &mut ReplicaContext) {
+        self.act(ctx, |server, ctx| {
+            server.start_host(SimDuration::secs(1), ctx);
+            if ctx.policy.patroni.is_none() {
+                server.start_database(ctx);
+            }
+        });
+    }
+
+    /// A commit goes on waiting without its client.
+    fn abandon(&mut self, op: OperationId, _: Placement) -> u16 {
+        self.waiting.retain(|request| request.op != op);
+        u16::from(self.commits.pending.iter().any(|commit| commit.op == op))
+    }
+
+    fn role_label(&self, _: NodeId, settings: &ClusterSettings, _: &ChainMaster) -> Option<RoleLabel> {
+        let follower = settings.sql()?.follower_name();
+        let label = match self.role {
+            SqlRole::Primary => RoleLabel::leader("PRIMARY", "P"),
+            SqlRole::Promoting(_) => RoleLabel::new("promoting", "p"),
+            SqlRole::Standby => RoleLabel { name: follower.into(), short: None, is_leader: false },
+        };
+        Some(if self.process == ProcessState::Running { label } else { label.while_down() })
+    }
+
+    fn weight(&self) -> usize {
+        let commits = self.commits.pending.len() + self.commits.unflushed.len();
+        self.log.weight() + self.replay.backlog.len() + 4 * self.links.len() + self.waiting.len() + commits
+    }
+}

@@ -1,0 +1,234 @@
+//! A database starts, stops, is promoted, follows another primary, or gets new data.
+
+use std::mem;
+
+use super::{
+    ApplyState, ProcessState, ReceiverState, ReplicationFault, SqlError, SqlEvent, SqlRole, SqlServer,
+    SqlTimer,
+    context::SqlContext,
+    log::{LogRecord, SqlLog, SqlPosition, TimelineId},
+    message::DataCopy,
+    replica::{CommitState, CopyKind, ReplayState},
+};
+use crate::{
+    base::{NodeId, SimDuration},
+    protocol::{OperationOutcome, in_order::replace_all, primary::DiscardReason},
+};
+
+/// PostgreSQL 8.
+const CLEAN_START: SimDuration = SimDuration::millis(100);
+const CRASH_RECOVERY: SimDuration = SimDuration::millis(300);
+/// PostgreSQL 27.
+const PROMOTION: SimDuration = SimDuration::millis(150);
+/// A rewind, or a copy of a small database (PostgreSQL 32).
+const COPY_TIME: SimDuration = SimDuration::secs(2);
+/// Without `wal_keep_size`, a primary has dropped the last common checkpoint after this many bytes (PostgreSQL 32).
+const REWIND_REACH: u64 = 80_000_000;
+
+impl SqlServer {
+    /// Starts a database that is down.
+    pub(super) fn start_database(&mut self, ctx: &mut SqlContext) {
+        let is_stranded = ctx.policy.is_postgres() && self.upstream.fault == Some(ReplicationFault::Diverged);
+        if self.upstream.needs.is_some() {
+            self.connect(ctx);
+        } else if is_stranded && ctx.policy.patroni.is_none() {
+            ctx.emit(SqlEvent::StartRefused);
+        } else {
+            let is_clean = self.process == ProcessState::Stopped;
+            self.boot(if is_clean { CLEAN_START } else { CRASH_RECOVERY }, ctx);
+        }
+    }
+
+    fn boot(&mut self, duration: SimDuration, ctx: &mut SqlContext) {
+        self.process = ProcessState::Starting(ctx.wake_after(duration, SqlTimer::Transition));
+        // The log has the commits that waited, and recovery shows them (PostgreSQL 19, MariaDB 23).
+        self.end_commits(Some(SqlError::SessionTerminated), ctx);
+        if self.role == SqlRole::Primary {
+            self.write_note(LogRecord::Note, ctx);
+        } else {
+            self.resume_apply(ctx);
+            self.connect(ctx);
+        }
+    }
+
+    /// A clean stop begins. It ends after `duration`, or later when the standbys have the log (PostgreSQL 23).
+    pub(super) fn begin_stop(&mut self, duration: SimDuration, ctx: &mut SqlContext) {
+        self.process = ProcessState::Stopping(ctx.wake_after(duration, SqlTimer::Transition));
+        self.away_since = ctx.now;
+        for request in mem::take(&mut self.waiting) {
+            ctx.reply(request.op, OperationOutcome::Sql(SqlError::SessionTerminated));
+        }
+        self.end_commits(Some(SqlError::SessionTerminated), ctx);
+        if self.role == SqlRole::Primary {
+            self.write_note(LogRecord::Note, ctx);
+        }
+    }
+
+    /// Stops cleanly, without waiting for any standby.
+    pub(super) fn stop_now(&mut self, ctx: &mut SqlContext) {
+        if !self.is_down() {
+            if !matches!(self.process, ProcessState::Stopping(_)) {
+                self.begin_stop(SimDuration::ZERO, ctx);
+            }
+            self.halt(ProcessState::Stopped, ctx);
+        }
+    }
+
+    pub(super) fn kill(&mut self, ctx: &mut SqlContext) {
+        if self.is_down() {
+            return self.disconnect(ctx);
+        }
+        self.away_since = ctx.now;
+        let waiting = mem::take(&mut self.waiting).into_iter().map(|request| request.op);
+        for op in waiting.chain(self.commits.pending.iter().map(|commit| commit.op)) {
+            ctx.reply(op, OperationOutcome::CoordinatorCrashed);
+        }
+        if self.role == SqlRole::Primary {
+            self.lose_unflushed(ctx);
+        }
+        self.halt(ProcessState::Killed, ctx);
+    }
+
+    /// The process ends, and with it all its connections and pauses.
+    fn halt(&mut self, state: ProcessState, ctx: &mut SqlContext) {
+        self.process = state;
+        self.close_links(ctx);
+        self.disconnect(ctx);
+        self.upstream.state = ReceiverState::Idle;
+        self.stored = self.log.end();
+        self.commits.is_semi_sync_suspended = false;
+        self.replay.query_until = ctx.now;
+        if matches!(self.replay.state, ApplyState::Paused | ApplyState::BlockedByQuery) {
+            self.replay.state = ApplyState::Running;
+        }
+        if self.role != SqlRole::Primary {
+            self.role = SqlRole::Standby;
+        }
+    }
+
+    /// Completes a start, a stop or a promotion whose time has come.
+    pub(super) fn complete_transition(&mut self, ctx: &mut SqlContext) {
+        let has_sent_all = || self.links.iter().all(|link| link.report.received >= self.stored);
+        match (self.process, self.role) {
+            (ProcessState::Starting(at), _) if at <= ctx.now => {
+                self.process = ProcessState::Running;
+                ctx.emit(SqlEvent::Ready);
+            }
+            (ProcessState::Stopping(at), _)
+                if at <= ctx.now && (!ctx.policy.is_postgres() || has_sent_all()) =>
+            {
+                self.halt(ProcessState::Stopped, ctx);
+                ctx.emit(SqlEvent::DatabaseStopped);
+                self.on_database_stopped(ctx);
+            }
+            (ProcessState::Running, SqlRole::Promoting(at)) if at <= ctx.now => {
+                let is_stuck = matches!(self.replay.state, ApplyState::Failed(_));
+                if self.replay.backlog.is_empty() || is_stuck {
+                    self.become_primary(ctx);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// A promotion begins. The standby first applies all that it has received.
+    pub(super) fn promote(&mut self, ctx: &mut SqlContext) {
+        self.disconnect(ctx);
+        (self.upstream.primary, self.upstream.state) = (None, ReceiverState::Idle);
+        self.upstream.fault = None;
+        self.role = SqlRole::Promoting(ctx.wake_after(PROMOTION, SqlTimer::Transition));
+        if self.replay.state == ApplyState::Paused {
+            self.replay.state = ApplyState::Running;
+        }
+        self.apply_due(ctx);
+    }
+
+    fn become_primary(&mut self, ctx: &mut SqlContext) {
+        let applied = self.replay.applied;
+        if applied < self.log.end() {
+            self.close_links(ctx);
+            self.log.truncate(applied);
+        }
+        self.replay = ReplayState { applied, ..ReplayState::default() };
+        let number = self.log.history().last_timeline().number + 1;
+        self.timeline = TimelineId { number, primary: ctx.me, since: ctx.now };
+        self.role = SqlRole::Primary;
+        ctx.emit(SqlEvent::Promoted { timeline: number });
+        self.write_note(LogRecord::Note, ctx);
+    }
+
+    /// Makes the server a standby that follows nobody. A PostgreSQL primary stops for that.
+    pub(super) fn demote(&mut self, ctx: &mut SqlContext) {
+        if self.role == SqlRole::Primary {
+            if ctx.policy.is_postgres() {
+                self.stop_now(ctx);
+            } else if !self.is_down() {
+                self.end_commits(Some(SqlError::SessionTerminated), ctx);
+            }
+            self.replay = ReplayState { applied: self.log.end(), ..ReplayState::default() };
+        }
+        self.role = SqlRole::Standby;
+        self.disconnect(ctx);
+        (self.upstream.primary, self.upstream.fault) = (None, None);
+    }
+
+    /// The server follows `primary` from now on. A database that is down stays down.
+    pub(super) fn follow(&mut self, primary: NodeId, ctx: &mut SqlContext) {
+        let was_up = !self.is_down();
+        self.demote(ctx);
+        (self.upstream.primary, self.upstream.state) = (Some(primary), ReceiverState::Idle);
+        if was_up && self.is_down() {
+            self.start_database(ctx);
+        } else if was_up {
+            self.connect(ctx);
+        }
+    }
+
+    /// Stops the database, and asks `primary` for its data.
+    pub(super) fn request_copy(&mut self, primary: NodeId, kind: CopyKind, ctx: &mut SqlContext) {
+        self.stop_now(ctx);
+        self.follow(primary, ctx);
+        self.upstream.needs = self.upstream.needs.filter(|it| *it == CopyKind::Full).or(Some(kind));
+        self.connect(ctx);
+    }
+
+    pub(super) fn on_copy(&mut self, from: NodeId, copy: &DataCopy, ctx: &mut SqlContext) {
+        let Some(kind) = self.upstream.needs.take() else { return };
+        self.upstream.state = ReceiverState::Idle;
+        let rules = &ctx.policy.postgres;
+        let extra_writes =
+            self.log.end().writes - self.log.history().common_prefix(copy.log.history()).writes;
+        let is_out_of_reach = rules.max_wal_size.is_some()
+            && extra_writes.saturating_mul(rules.write_size)
+                >= REWIND_REACH.saturating_add(rules.wal_keep_size);
+        if kind == CopyKind::Rewind && is_out_of_reach {
+            self.upstream.fault = Some(ReplicationFault::Diverged);
+            return ctx.emit(SqlEvent::RewindFailed);
+        }
+        let rewind_time =
+            ctx.policy.patroni.and_then(|rules| rules.rewind_time).filter(|_| kind == CopyKind::Rewind);
+        ctx.emit(if kind == CopyKind::Rewind {
+            SqlEvent::Rewound { from }
+        } else {
+            SqlEvent::Copied { from }
+        });
+        replace_all(&copy.rows, DiscardReason::Resynced, ctx);
+        self.reset_data(copy.log.clone(), copy.applied);
+        if copy.applied < self.log.end() {
+            self.queue_for_apply(copy.applied, ctx);
+        }
+        self.boot(rewind_time.unwrap_or(COPY_TIME), ctx);
+    }
+
+    fn reset_data(&mut self, log: SqlLog, applied: SqlPosition) {
+        (self.stored, self.log, self.commits) = (log.end(), log, CommitState::default());
+        self.replay = ReplayState { applied, ..ReplayState::default() };
+    }
+
+    /// Without its disk the server is a standby that needs a copy. An old primary knows nobody to ask.
+    pub(super) fn lose_data(&mut self) {
+        self.reset_data(SqlLog::new(self.timeline), SqlPosition::default());
+        self.role = SqlRole::Standby;
+        (self.upstream.needs, self.upstream.fault) = (Some(CopyKind::Full), None);
+    }
+}

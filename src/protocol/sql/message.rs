@@ -1,0 +1,150 @@
+//! The messages between SQL servers, and between their Patronis.
+
+use std::sync::Arc;
+
+use super::{
+    ReplicationFault,
+    log::{LogHistory, SqlEntry, SqlLog, SqlPosition},
+    policy::{SqlPolicy, SynchronousCommit},
+};
+use crate::{
+    action::NodeStatus,
+    base::SimTime,
+    data::Version,
+    protocol::{MessageHeader, MessageInfo, MessageKind},
+};
+
+#[derive(Debug, Clone)]
+pub struct SqlMessage {
+    /// The seed key of the message.
+    pub(super) cause: u64,
+    /// The standby numbers its connections, and Patroni its polls.
+    pub(super) connection: u64,
+    pub(super) body: SqlMessageBody,
+}
+
+#[derive(Debug, Clone)]
+pub(super) enum SqlMessageBody {
+    /// A standby asks for the log after its own.
+    Connect(LogHistory),
+    /// A server asks for a copy of all data.
+    RequestCopy,
+    /// The primary will send the log after `from`, which is `missed` writes before its end.
+    Accept {
+        from: SqlPosition,
+        missed: u64,
+    },
+    Refuse(ReplicationFault),
+    Copy(Arc<DataCopy>),
+    /// The next part of the log. Without entries it is a keepalive.
+    Entries {
+        packet: u64,
+        after: SqlPosition,
+        entries: Arc<[SqlEntry]>,
+    },
+    /// The standby has all packets up to `packet`. A frozen standby's kernel sends no report with it.
+    Status {
+        packet: u64,
+        report: Option<StandbyReport>,
+    },
+    /// The standby has closed the connection, or does not know it.
+    CloseByStandby,
+    /// The primary has closed the connection, or does not know it.
+    CloseByPrimary,
+    /// The virtual address of the primary moves to the sender.
+    AddressMoves,
+    /// Something has changed in etcd, which every Patroni watches.
+    EtcdChanged,
+    /// Patroni asks another member for its state.
+    Poll,
+    PollReply(MemberAnswer),
+}
+
+/// All data of a server: its rows as of `applied`, and its log.
+#[derive(Debug)]
+pub(super) struct DataCopy {
+    pub(super) rows: Vec<Arc<Version>>,
+    pub(super) applied: SqlPosition,
+    pub(super) log: SqlLog,
+}
+
+/// How far a standby has the log.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct StandbyReport {
+    pub(super) received: SqlPosition,
+    pub(super) stored: SqlPosition,
+    pub(super) applied: SqlPosition,
+    /// When the primary wrote the entry from which it computes `replay_lag`; `None` on an idle standby.
+    pub(super) lag_since: Option<SimTime>,
+}
+
+impl StandbyReport {
+    /// The position that counts for commits under these settings.
+    pub(super) fn confirmed(&self, policy: &SqlPolicy) -> SqlPosition {
+        match policy.synchronous_commit {
+            SynchronousCommit::RemoteApply if policy.is_postgres() => self.applied,
+            SynchronousCommit::On if policy.is_postgres() => self.stored,
+            _ => self.received,
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum MemberAnswer {
+    Primary,
+    Standby(SqlPosition),
+    DatabaseDown,
+}
+
+impl MessageInfo for SqlMessage {
+    fn header(&self) -> MessageHeader<'_> {
+        use SqlMessageBody as Body;
+        let carries = self.versions().map(|version| version.id).max();
+        let (channel, kind) = match self.body {
+            Body::Connect(_) | Body::RequestCopy | Body::Accept { .. } | Body::Refuse(_) => {
+                (1, MessageKind::Connect)
+            }
+            Body::Copy(_) => (1, MessageKind::FullResync),
+            Body::Entries { .. } if carries.is_some() => (1, MessageKind::Stream),
+            Body::Entries { .. } => (1, MessageKind::Ping),
+            Body::Status { .. } => (1, MessageKind::StreamAck),
+            Body::CloseByStandby | Body::CloseByPrimary => (1, MessageKind::Close),
+            Body::AddressMoves | Body::EtcdChanged | Body::Poll => (3, MessageKind::Probe),
+            Body::PollReply(_) => (3, MessageKind::Report),
+        };
+        MessageHeader { own_cause: Some(self.cause), carries, ..MessageHeader::on_channel(channel, kind) }
+    }
+
+    fn carries_write(&self, write: &Version) -> bool {
+        self.versions().any(|version| version.id == write.id)
+    }
+}
+
+impl SqlMessage {
+    /// The versions that the receiver would store.
+    pub(super) fn versions(&self) -> impl Iterator<Item = &Arc<Version>> {
+        let (entries, rows): (&[SqlEntry], &[Arc<Version>]) = match &self.body {
+            SqlMessageBody::Entries { entries, .. } => (entries, &[]),
+            SqlMessageBody::Copy(copy) => (&[], &copy.rows),
+            _ => (&[], &[]),
+        };
+        entries.iter().filter_map(SqlEntry::version).chain(rows)
+    }
+
+    /// The answer of the receiver's kernel while its process does not run: it refuses the connection of a dead process,
+    /// and acknowledges packets for a frozen one.
+    pub(crate) fn kernel_reply(&self, receiver: NodeStatus) -> Option<Self> {
+        use SqlMessageBody as Body;
+        let body = match (receiver, &self.body) {
+            (NodeStatus::Frozen, Body::Entries { packet, .. }) => {
+                Body::Status { packet: *packet, report: None }
+            }
+            (NodeStatus::Crashed, Body::Entries { .. }) => Body::CloseByStandby,
+            (NodeStatus::Crashed, Body::Connect(_) | Body::RequestCopy | Body::Status { .. }) => {
+                Body::CloseByPrimary
+            }
+            _ => return None,
+        };
+        Some(Self { cause: !self.cause, connection: self.connection, body })
+    }
+}

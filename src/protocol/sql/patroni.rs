@@ -1,0 +1,350 @@
+//! Patroni: beside each PostgreSQL a process that keeps the leader lock in etcd, or competes for it (P1 to P16).
+//!
+//! ```text
+//! every round ─┬─ no word from etcd ── the leader stops its database after `retry_timeout`
+//!              ├─ the lock is mine ─── renew it, run a primary, choose synchronous standbys
+//!              ├─ it is another's ──── follow that member; rewind if necessary
+//!              └─ it is free ───────── ask the others; take it if none has more of the log
+//! ```
+
+use super::{
+    DemotionCause, ProcessState, ReplicationFault, SqlEvent, SqlRole, SqlServer, SqlTimer,
+    context::SqlContext,
+    log::SqlPosition,
+    message::{MemberAnswer, SqlMessageBody as Body},
+    policy::{EtcdReach, PatroniRules, PatroniSyncMode, SqlPolicy},
+    replica::{CopyKind, MemberPoll, StandbyLink},
+};
+use crate::base::{NodeId, SimDuration};
+
+/// Patroni waits this long for the answer of another member (P1).
+const POLL_TIMEOUT: SimDuration = SimDuration::secs(2);
+/// The pause between two attempts to reach etcd, and before the round that follows an action.
+const SHORT_PAUSE: SimDuration = SimDuration::secs(1);
+/// After a freeze, Patroni needs this long to look at the lock (P5).
+const WAKE_UP: SimDuration = SimDuration::millis(300);
+/// A clean stop takes at least this long (P16).
+const CLEAN_STOP: SimDuration = SimDuration::millis(2_600);
+/// Patroni has a dead database running again no sooner than this (P3, P16).
+const RESTART_DELAY: SimDuration = SimDuration::secs(7);
+
+fn reaches_etcd(rules: &PatroniRules, ctx: &SqlContext) -> bool {
+    let (me, partitions) = (ctx.me, ctx.inputs.partitions);
+    let side =
+        1 + ctx.peers().filter(|peer| !partitions.blocks(me, *peer) && !partitions.blocks(*peer, me)).count();
+    !ctx.inputs.etcd.unreachable_from.contains(&me)
+        && (rules.etcd == EtcdReach::Everywhere || 2 * side > ctx.policy.servers.members.len())
+}
+
+/// The bytes of log from `position` to `end`.
+fn lag(position: SqlPosition, end: SqlPosition, policy: &SqlPolicy) -> u64 {
+    end.writes.saturating_sub(position.writes).saturating_mul(policy.postgres.write_size)
+}
+
+impl SqlServer {
+    pub(super) fn schedule_round(&mut self, after: SimDuration, ctx: &mut SqlContext) {
+        self.patroni.round_at = Some(ctx.wake_after(after, SqlTimer::PatroniRound));
+    }
+
+    pub(super) fn stop_patroni(&mut self) {
+        let agent = &mut self.patroni;
+        (agent.round_at, agent.holds_lock, agent.etcd_lost_at, agent.poll) = (None, false, None, None);
+    }
+
+    /// Patroni shuts down cleanly, and gives its lock back.
+    pub(super) fn release_lock(&mut self, ctx: &mut SqlContext) {
+        let is_mine = ctx.inputs.etcd.leader(ctx.now) == Some(ctx.me);
+        self.patroni.holds_lock = false;
+        if is_mine && ctx.policy.patroni.is_some_and(|rules| reaches_etcd(&rules, ctx)) {
+            ctx.inputs.etcd.lock = None;
+            self.broadcast(0, &Body::EtcdChanged, ctx);
+        }
+    }
+
+    pub(super) fn on_round_timer(&mut self, ctx: &mut SqlContext) {
+        match self.patroni.round_at {
+            Some(at) if at == ctx.now => self.run_round(ctx),
+            Some(at) if at < ctx.now => self.schedule_round(WAKE_UP, ctx),
+            _ => {}
+        }
+    }
+
+    pub(super) fn on_etcd_change(&mut self, ctx: &mut SqlContext) {
+        if self.patroni.round_at.is_some_and(|at| at > ctx.now) && self.is_running() {
+            self.run_round(ctx);
+        }
+    }
+
+    /// `patronictl switchover`, or `failover` while the lock is free.
+    pub(super) fn request_switchover(&mut self, rules: &PatroniRules, ctx: &mut SqlContext) {
+        if self.patroni.round_at.is_none() || !reaches_etcd(rules, ctx) {
+            return ctx.emit(SqlEvent::SwitchoverRefused { candidate: ctx.me });
+        }
+        ctx.inputs.etcd.candidate = Some(ctx.me);
+        self.broadcast(0, &Body::EtcdChanged, ctx);
+        self.run_round(ctx);
+    }
+
+    fn run_round(&mut self, ctx: &mut SqlContext) {
+        let Some(rules) = ctx.policy.patroni else { return };
+        let (me, now) = (ctx.me, ctx.now);
+        if !reaches_etcd(&rules, ctx) {
+            self.schedule_round(SHORT_PAUSE, ctx);
+            return self.act_without_etcd(&rules, ctx);
+        }
+        ctx.inputs.etcd.member_keys[me.index()] = now + rules.ttl;
+        let etcd = &*ctx.inputs.etcd;
+        (self.patroni.etcd_lost_at, self.patroni.known_position) = (None, etcd.leader_position);
+        self.patroni.known_members = ctx.peers().filter(|peer| etcd.is_member(*peer, now)).collect();
+        // Every member watches the lock, and wakes when it runs out.
+        let expiry =
+            etcd.lock.map(|(_, expires)| expires.since(now)).filter(|left| *left > SimDuration::ZERO);
+        let leader = etcd.leader(now);
+        let pause =
+            expiry.filter(|_| leader != Some(me)).map_or(rules.loop_wait, |it| it.min(rules.loop_wait));
+        self.schedule_round(pause, ctx);
+        match leader {
+            Some(leader) if leader != me => self.follow_leader(leader, &rules, ctx),
+            _ if self.upstream.needs.is_some() => self.release_lock(ctx),
+            Some(_) => self.lead(&rules, ctx),
+            None if self.takes_writes() => self.lead(&rules, ctx),
+            None => self.compete(&rules, ctx),
+        }
+    }
+
+    /// P6, P8, P13.
+    fn act_without_etcd(&mut self, rules: &PatroniRules, ctx: &mut SqlContext) {
+        if self.patroni.etcd_lost_at.is_none() {
+            ctx.emit(SqlEvent::LostEtcd);
+        }
+        let since = *self.patroni.etcd_lost_at.get_or_insert(ctx.now);
+        if self.is_down() && !self.patroni.holds_lock {
+            self.demote(ctx);
+            self.restart_database(ctx);
+        } else if self.role == SqlRole::Standby {
+            self.patroni.holds_lock = false;
+        } else if ctx.now.since(since) >= rules.retry_timeout {
+            if rules.failsafe_mode && self.is_running() {
+                self.schedule_round(rules.loop_wait, ctx);
+                self.begin_poll(ctx);
+            } else {
+                self.step_down(DemotionCause::EtcdUnreachable, ctx);
+            }
+        }
+    }
+
+    fn step_down(&mut self, cause: DemotionCause, ctx: &mut SqlContext) {
+        self.patroni.holds_lock = false;
+        if self.is_running() || matches!(self.process, ProcessState::Starting(_)) {
+            ctx.emit(SqlEvent::Demoted(cause));
+            self.begin_stop(CLEAN_STOP, ctx);
+        }
+    }
+
+    /// A primary that has stepped down gives its lock back once it has stopped.
+    pub(super) fn on_database_stopped(&mut self, ctx: &mut SqlContext) {
+        if self.patroni.round_at.is_some() && !self.patroni.holds_lock && self.role == SqlRole::Primary {
+            self.demote(ctx);
+            self.release_lock(ctx);
+        }
+    }
+
+    fn restart_database(&mut self, ctx: &mut SqlContext) {
+        if self.is_down() && self.upstream.needs.is_none() && ctx.now.since(self.away_since) >= RESTART_DELAY
+        {
+            self.start_database(ctx);
+        }
+    }
+
+    /// Takes or renews the lock.
+    fn lead(&mut self, rules: &PatroniRules, ctx: &mut SqlContext) {
+        let (me, now) = (ctx.me, ctx.now);
+        if ctx.inputs.etcd.leader(now).is_none() {
+            ctx.emit(SqlEvent::TookLock);
+            self.broadcast(0, &Body::EtcdChanged, ctx);
+        }
+        ctx.inputs.etcd.lock = Some((me, now + rules.ttl));
+        if matches!(self.process, ProcessState::Stopping(_)) {
+            return;
+        }
+        (self.patroni.holds_lock, self.patroni.poll) = (true, None);
+        self.restart_database(ctx);
+        if !self.is_running() {
+            return;
+        }
+        ctx.inputs.etcd.leader_position = self.log.end();
+        if self.role == SqlRole::Standby {
+            self.promote(ctx);
+            self.patroni.standbys.clear();
+            ctx.inputs.etcd.synchronous = vec![me];
+            return self.schedule_round(SHORT_PAUSE, ctx);
+        }
+        self.choose_standbys(rules.synchronous_mode, ctx);
+        if let Some(candidate) = ctx.inputs.etcd.candidate {
+            let is_well = |link: &StandbyLink| link.standby == candidate && link.retries == 0;
+            if self.links.iter().any(is_well) {
+                return self.step_down(DemotionCause::Switchover, ctx);
+            }
+            ctx.inputs.etcd.candidate = None;
+            if candidate != me {
+                ctx.emit(SqlEvent::SwitchoverRefused { candidate });
+            }
+        }
+    }
+
+    /// A standby counts while it is connected and has its key in etcd (P12).
+    fn choose_standbys(&mut self, mode: PatroniSyncMode, ctx: &mut SqlContext) {
+        if mode == PatroniSyncMode::Off {
+            return;
+        }
+        let is_healthy =
+            |link: &&StandbyLink| link.has_caught_up() && ctx.inputs.etcd.is_member(link.standby, ctx.now);
+        let mut chosen: Vec<NodeId> = self.links.iter().filter(is_healthy).map(|link| link.standby).collect();
+        chosen.sort_by_key(|node| {
+            (mode != PatroniSyncMode::Quorum && !self.patroni.standbys.contains(node), *node)
+        });
+        if mode != PatroniSyncMode::Quorum {
+            chosen.truncate(1);
+        }
+        if chosen != self.patroni.standbys {
+            let count = u16::try_from(chosen.len()).unwrap_or(u16::MAX);
+            ctx.emit(SqlEvent::ChoseStandbys { first: chosen.first().copied(), count });
+            (self.patroni.standbys, self.patroni.standbys_since) = (chosen, self.log.end());
+        }
+        // Standbys may take over only once they have the commits that others confirmed before them.
+        let has_all = |node: &NodeId| {
+            self.links
+                .iter()
+                .any(|link| link.standby == *node && link.report.stored >= self.patroni.standbys_since)
+        };
+        let may_take_over = self.patroni.standbys.iter().all(has_all);
+        let standbys = self.patroni.standbys.iter().copied().filter(|_| may_take_over);
+        ctx.inputs.etcd.synchronous = [ctx.me].into_iter().chain(standbys).collect();
+    }
+
+    /// P4, P5, P14, P15.
+    fn follow_leader(&mut self, leader: NodeId, rules: &PatroniRules, ctx: &mut SqlContext) {
+        (self.patroni.holds_lock, self.patroni.poll) = (false, None);
+        if self.role != SqlRole::Standby && self.is_running() {
+            ctx.emit(SqlEvent::Demoted(DemotionCause::LockTaken));
+            self.stop_now(ctx);
+        }
+        if matches!(self.process, ProcessState::Stopping(_)) {
+            return;
+        }
+        if self.upstream.primary != Some(leader) {
+            self.follow(leader, ctx);
+            ctx.emit(SqlEvent::Repointed { primary: leader });
+        } else if self.upstream.fault == Some(ReplicationFault::Diverged) && rules.rewind_time.is_some() {
+            return self.request_copy(leader, CopyKind::Rewind, ctx);
+        }
+        if self.upstream.needs.is_some() && !self.is_upstream((leader, self.upstream.connection)) {
+            self.connect(ctx);
+        }
+        self.restart_database(ctx);
+    }
+
+    /// The lock is free (P10, P11).
+    fn compete(&mut self, rules: &PatroniRules, ctx: &mut SqlContext) {
+        self.patroni.holds_lock = false;
+        if self.is_down() {
+            self.demote(ctx);
+            self.restart_database(ctx);
+            return self.schedule_round(SHORT_PAUSE, ctx);
+        }
+        let (me, now) = (ctx.me, ctx.now);
+        let etcd = &mut *ctx.inputs.etcd;
+        let candidate = etcd.candidate.filter(|node| etcd.is_member(*node, now));
+        etcd.candidate = candidate;
+        if !self.is_running() || candidate.is_some_and(|candidate| candidate != me) {
+            return;
+        }
+        if candidate.is_some() {
+            self.lead(rules, ctx);
+        } else if lag(self.log.end(), etcd.leader_position, ctx.policy) > rules.max_failover_lag {
+            let position = self.patroni.known_position;
+            if self.patroni.reported_lag.replace(position) != Some(position) {
+                ctx.emit(SqlEvent::TooFarBehind);
+            }
+        } else if rules.synchronous_mode == PatroniSyncMode::Off || ctx.inputs.etcd.synchronous.contains(&me)
+        {
+            self.begin_poll(ctx);
+        }
+    }
+
+    fn begin_poll(&mut self, ctx: &mut SqlContext) {
+        if self.patroni.poll.is_none() {
+            let until = ctx.wake_after(POLL_TIMEOUT, SqlTimer::PollTimeout);
+            self.patroni.poll = Some(MemberPoll { until, answers: Vec::new() });
+            self.patroni.polls_begun += 1;
+            self.broadcast(self.patroni.polls_begun, &Body::Poll, ctx);
+        }
+    }
+
+    pub(super) fn on_poll(&mut self, (from, number): (NodeId, u64), ctx: &mut SqlContext) {
+        let answer = match self.role {
+            _ if self.patroni.round_at.is_none() => return,
+            _ if !self.is_running() => MemberAnswer::DatabaseDown,
+            SqlRole::Standby => MemberAnswer::Standby(self.log.end()),
+            SqlRole::Primary | SqlRole::Promoting(_) => MemberAnswer::Primary,
+        };
+        self.send(from, number, Body::PollReply(answer), ctx);
+    }
+
+    pub(super) fn on_poll_reply(
+        &mut self,
+        (from, number): (NodeId, u64),
+        answer: MemberAnswer,
+        ctx: &mut SqlContext,
+    ) {
+        if let Some(poll) = self.patroni.poll.as_mut().filter(|_| number == self.patroni.polls_begun) {
+            poll.answers.push((from, answer));
+            self.end_poll(ctx);
+        }
+    }
+
+    /// Acts on the answers, if all have come or the time is over.
+    pub(super) fn end_poll(&mut self, ctx: &mut SqlContext) {
+        let is_over =
+            |poll: &mut MemberPoll| poll.until <= ctx.now || poll.answers.len() == ctx.peers().count();
+        let Some((rules, poll)) = ctx.policy.patroni.zip(self.patroni.poll.take_if(is_over)) else { return };
+        let has_answered = |node: &NodeId| poll.answers.iter().any(|(from, _)| from == node);
+        if self.role != SqlRole::Standby {
+            if self.patroni.etcd_lost_at.is_some() && !self.patroni.known_members.iter().all(has_answered) {
+                self.step_down(DemotionCause::EtcdUnreachable, ctx);
+            }
+            return;
+        }
+        let (me, synchronous) = (ctx.me, &ctx.inputs.etcd.synchronous);
+        let counts =
+            |node: &NodeId| rules.synchronous_mode == PatroniSyncMode::Off || synchronous.contains(node);
+        let is_better = |(node, answer): &(NodeId, MemberAnswer)| match answer {
+            MemberAnswer::Primary => true,
+            MemberAnswer::Standby(position) => counts(node) && *position > self.log.end(),
+            MemberAnswer::DatabaseDown => false,
+        };
+        // Any standby of a quorum may be the only one with the last commit.
+        let is_known = |node: &NodeId| {
+            *node == me
+                || poll.answers.iter().any(|(from, it)| from == node && *it != MemberAnswer::DatabaseDown)
+        };
+        let knows_quorum = rules.synchronous_mode != PatroniSyncMode::Quorum
+            || synchronous.first() == Some(&me)
+            || synchronous.iter().skip(1).all(is_known);
+        let is_free = reaches_etcd(&rules, ctx) && ctx.inputs.etcd.leader(ctx.now).is_none();
+        if is_free && self.is_running() && counts(&me) && knows_quorum && !poll.answers.iter().any(is_better)
+        {
+            self.lead(&rules, ctx);
+        }
+    }
+
+    /// The answers of Patroni's checks `/primary` and `/replica` (P3, P9).
+    pub(crate) fn health(&self, policy: &SqlPolicy) -> [bool; 2] {
+        let bound = policy.patroni.and_then(|rules| rules.replica_lag);
+        let is_near =
+            bound.is_none_or(|bound| lag(self.replay.applied, self.patroni.known_position, policy) <= bound);
+        let is_standby =
+            self.role == SqlRole::Standby && self.is_running() && self.patroni.round_at.is_some();
+        [self.patroni.holds_lock, is_standby && is_near]
+    }
+}

@@ -1,0 +1,76 @@
+//! The tasks that an administrator performs on a SQL server.
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::{NodeId, SimDuration};
+
+/// A task of an administrator on one SQL server.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum AdminTask {
+    /// The server follows `primary` from now on. An old primary becomes a standby; it may be down meanwhile.
+    Follow,
+    /// PostgreSQL: `pg_rewind` drops the writes that `primary` lacks. Then the server follows it.
+    Rewind,
+    /// A new copy of `primary` replaces all data. Then the server follows it.
+    Copy,
+    /// The primary's virtual address moves to this server. The standbys follow it about 3s later.
+    MoveAddress,
+    /// Cancels the commits that wait for a standby. Each ends with OK, and its row stays.
+    Cancel,
+    /// Ends the sessions of the commits that wait for a standby. Each ends with an error, and its row stays.
+    Terminate,
+    /// PostgreSQL: a query begins on this standby and runs `for` some time.
+    LongQuery,
+    /// PostgreSQL: the primary removes old row versions, which a long query on a standby may need.
+    Vacuum,
+    /// PostgreSQL: as `vacuum`, and the table gets shorter, which locks it on the standbys.
+    VacuumTruncate,
+    /// The standby applies nothing more (`pg_wal_replay_pause()`, `STOP SLAVE SQL_THREAD`).
+    PauseApply,
+    /// The standby applies its log again.
+    ResumeApply,
+    /// The standby receives nothing more (`STOP SLAVE IO_THREAD`).
+    PauseReceive,
+    /// The standby connects to its primary again.
+    ResumeReceive,
+    /// MariaDB: the primary removes its binary logs.
+    PurgeLogs,
+    /// The database stops cleanly, once its standbys have the whole log or have timed out. The host goes on.
+    StopDatabase,
+    /// The database is killed. The host goes on, and so does Patroni.
+    KillDatabase,
+    /// The database starts again.
+    StartDatabase,
+    /// Patroni is killed. Its database goes on.
+    KillPatroni,
+    /// Patroni starts again.
+    StartPatroni,
+    /// The server no longer reaches etcd.
+    CutEtcd,
+    /// The server reaches etcd again.
+    HealEtcd,
+}
+
+impl AdminTask {
+    pub fn needs_primary(self) -> bool {
+        matches!(self, Self::Follow | Self::Rewind | Self::Copy)
+    }
+}
+
+/// A task with its arguments.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AdminOrder {
+    pub task: AdminTask,
+    /// Given if [`AdminTask::needs_primary`].
+    pub primary: Option<NodeId>,
+    /// Given for [`AdminTask::LongQuery`].
+    pub duration: Option<SimDuration>,
+}
+
+impl From<AdminTask> for AdminOrder {
+    fn from(task: AdminTask) -> Self {
+        Self { task, primary: None, duration: None }
+    }
+}

@@ -1,0 +1,291 @@
+//! The sections `postgres` and `mariadb` of a preset.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use serde::Deserialize;
+
+use super::policy::{
+    BinlogFormat, MariadbRules, PatroniRules, PostgresRules, RejoinMode, RoutingRules, SemiSyncMode,
+    SqlDialect, SqlPolicy, StandbyNames, SynchronousCommit,
+};
+use crate::{
+    action::{ClusterSettings, Protocol, ReadPreference, ReplicaSet},
+    base::{NodeId, Probability, SimDuration},
+    net::LatencyDistribution,
+    scenario::{
+        PresetChange,
+        file::{ByteSize, LatencyConfig, VersionVectorConfig},
+        path::PathRef,
+        resolve::{ErrorText, PresetResolver, ProtocolConfig},
+    },
+};
+
+mod cures;
+mod patroni_config;
+mod steps;
+
+use patroni_config::{FailoverManager, PatroniConfig};
+
+/// The measured time of a healthy standby to apply a commit, as percent and microseconds (PostgreSQL 9, 10).
+const POSTGRES_APPLY: [(u32, u64); 5] = [(0, 10), (90, 100), (97, 1_000), (99, 5_000), (100, 20_000)];
+/// MariaDB 15.
+const MARIADB_APPLY: [(u32, u64); 5] = [(0, 50), (50, 300), (90, 900), (99, 22_000), (100, 30_000)];
+
+/// A section with the settings of both databases, and its own between them.
+macro_rules! sql_section {
+    ($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* }) => {
+        $(#[$doc])*
+        #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
+        #[cfg_attr(test, derive(schemars::JsonSchema))]
+        #[serde(deny_unknown_fields, default)]
+        pub struct $name {
+            /// The primary at the start. Default: the first replica.
+            pub at: Option<String>,
+            /// How long a replica takes from receiving a write until its readers see it: a duration or a
+            /// distribution. Default: mostly under 1ms, as measured.
+            pub apply: Option<LatencyConfig>,
+            /// By replica: its own `apply`. Default: none.
+            pub apply_at: BTreeMap<String, LatencyConfig>,
+            $($(#[$field_doc])* pub $field: Option<$type>,)*
+            /// With `primary` the application sends every read to the primary, wherever a step says. Default: `any`.
+            pub reads_from: Option<ReadPreference>,
+            /// The application sends a client's reads to the primary for this long after its write. Default: 0s.
+            pub primary_after_write: Option<SimDuration>,
+            /// The balancer skips a replica whose monitored lag is above this, or unknown. Default: it skips none.
+            pub max_lag: Option<SimDuration>,
+            /// Whether a read waits until its server has applied the log position of the client's last write.
+            /// Default: false.
+            pub wait_for_own_write: Option<bool>,
+            /// How long a client waits for its answer. After that it does not know whether its write was done.
+            /// Default: 2s.
+            pub timeout: Option<SimDuration>,
+        }
+
+        impl $name {
+            /// An asynchronous cluster with the settings of both databases.
+            fn shared_policy(&self, dialect: SqlDialect, resolver: &mut PresetResolver<'_>, at: PathRef) -> SqlPolicy {
+                let primary = self.at.as_ref().map_or(NodeId(0), |name| resolver.node(name, &at.key("at")));
+                let mut policy = SqlPolicy::asynchronous(dialect, primary, resolver.replicas.list().len());
+                if let Some(apply) = &self.apply {
+                    policy.set_apply(None, &resolver.delay(apply, &at.key("apply")));
+                }
+                let by_replica = at.key("apply_at");
+                for (name, apply) in &self.apply_at {
+                    let at = by_replica.key(name);
+                    policy.set_apply(Some(resolver.node(name, &at)), &resolver.delay(apply, &at));
+                }
+                let mut span = |span: Option<SimDuration>, key| span.map(|it| resolver.span(it, &at.key(key)));
+                policy.reads_from = self.reads_from.unwrap_or(policy.reads_from);
+                policy.routing = RoutingRules {
+                    primary_after_write: span(self.primary_after_write, "primary_after_write").unwrap_or_default(),
+                    max_lag: span(self.max_lag, "max_lag"),
+                    wait_for_own_write: self.wait_for_own_write.unwrap_or(false),
+                };
+                policy
+            }
+        }
+    };
+}
+
+sql_section! {
+    /// A PostgreSQL primary and its standbys.
+    PostgresConfig {
+        /// What a commit waits for. Standbys count only if `synchronous_standby_names` names them. Default: `on`.
+        synchronous_commit: SynchronousCommit,
+        /// The standbys that must confirm a commit: `ANY 1 (db2, db3)`, `FIRST 1 (db2, db3)`, `db2` or `ANY 2 (*)`.
+        /// Default: none.
+        synchronous_standby_names: String,
+        /// A primary gives a silent standby up after this time: 1s or more. Default: 60s.
+        wal_sender_timeout: SimDuration,
+        /// A standby gives a silent primary up after this time: 1s or more. Default: 60s.
+        wal_receiver_timeout: SimDuration,
+        /// How long a long query may keep a standby from applying its log. Default: 30s.
+        max_standby_streaming_delay: SimDuration,
+        /// Whether the primary keeps the rows that queries on its standbys need. Default: false.
+        hot_standby_feedback: bool,
+        /// How long a write waits for a row that a waiting commit has locked. Default: for ever.
+        lock_timeout: SimDuration,
+        /// Without `slots` a server keeps this much of its log. Default: 1GiB.
+        max_wal_size: ByteSize,
+        /// How much more of its log a server keeps, for standbys and for a rewind. Default: 0B.
+        wal_keep_size: ByteSize,
+        /// Whether replication slots keep the log without a bound. Default: false, but true under Patroni.
+        slots: bool,
+        /// The bytes that one write adds to the log. Default: 100B.
+        write_size: ByteSize,
+        /// How long a busy primary takes to show a commit that it has sent already: a duration or a distribution.
+        /// Default: no time.
+        show_after: LatencyConfig,
+        /// What promotes a standby if the primary is gone. Default: `off`.
+        failover: FailoverManager,
+        /// The settings of `failover: patroni`. Default: Patroni's own.
+        patroni: PatroniConfig,
+    }
+}
+
+sql_section! {
+    /// A MariaDB primary and its replicas. MySQL was not measured.
+    MariadbConfig {
+        /// Whether a commit waits until one replica has received it. Default: `off`.
+        semi_sync: SemiSyncMode,
+        /// After this time a commit stops waiting, and so do all later ones. Default: 10s.
+        rpl_semi_sync_master_timeout: SimDuration,
+        /// A replica gives a silent primary up after this time: 1s or more. Default: 60s.
+        slave_net_timeout: SimDuration,
+        /// The pause after a failed attempt to connect: 1s or more. Default: 60s.
+        master_connect_retry: SimDuration,
+        /// Whether replicas refuse writes. Default: false.
+        read_only: bool,
+        /// What the binary log contains. Default: `mixed`.
+        binlog_format: BinlogFormat,
+        /// What happens to an old primary that returns with extra transactions. Default: `slave_pos`.
+        rejoin: RejoinMode,
+    }
+}
+
+impl SqlPolicy {
+    /// The defaults of `dialect` on `count` servers.
+    pub fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> Self {
+        let is_postgres = dialect == SqlDialect::Postgres;
+        let points = if is_postgres { POSTGRES_APPLY } else { MARIADB_APPLY };
+        let points =
+            points.map(|(percent, micros)| (Probability::percent(percent), SimDuration::micros(micros)));
+        Self {
+            dialect,
+            servers: ReplicaSet { members: (0..count).map(NodeId::at).collect(), initial_primary: primary },
+            apply: vec![LatencyDistribution::Quantiles(Arc::new(points)); count],
+            receiver_timeout: SimDuration::secs(60),
+            connect_retry: SimDuration::secs(if is_postgres { 5 } else { 60 }),
+            synchronous_commit: SynchronousCommit::On,
+            semi_sync: SemiSyncMode::Off,
+            reads_from: ReadPreference::Any,
+            routing: RoutingRules::default(),
+            postgres: PostgresRules::default(),
+            mariadb: MariadbRules::default(),
+            patroni: None,
+        }
+    }
+}
+
+impl PresetResolver<'_> {
+    fn use_sql(&mut self, policy: SqlPolicy, timeout: Option<SimDuration>, at: PathRef) -> ErrorText {
+        let (timeout, protocol) = (self.timeout(timeout, at), Protocol::Sql(Box::new(policy)));
+        self.settings = ClusterSettings { timeout, protocol, ..ClusterSettings::plain(self.replica_count()) };
+        let help = "remove it: the primary puts all writes in one order, so none conflict";
+        ("under a primary nothing is concurrent", help)
+    }
+
+    /// A timeout of the servers. A shorter one than a second would fill the run with keepalives.
+    fn server_timeout(
+        &mut self,
+        written: Option<SimDuration>,
+        usual: SimDuration,
+        at: PathRef,
+    ) -> SimDuration {
+        written.map_or(usual, |span| self.span_at_least(span, SimDuration::secs(1), "a time", at))
+    }
+}
+
+impl PostgresConfig {
+    fn rules(
+        &self,
+        patroni: Option<PatroniRules>,
+        resolver: &mut PresetResolver<'_>,
+        at: PathRef,
+    ) -> PostgresRules {
+        let (usual, names_at) = (PostgresRules::default(), at.key("synchronous_standby_names"));
+        let names =
+            self.synchronous_standby_names.as_deref().map(|text| resolver.standby_names(text, &names_at));
+        if patroni.is_some() && names.as_ref().is_some_and(|names| names.count > 0) {
+            let help = "remove it, and write `patroni: {synchronous_mode: on}`";
+            resolver.add_error(&names_at, "Patroni chooses the synchronous standbys itself", help);
+        }
+        if self.write_size == Some(ByteSize(0)) {
+            resolver.add_error(&at.key("write_size"), "a write needs room in the log", "write 1B or more");
+        }
+        let max_wal_size = self.max_wal_size.map(|size| size.0).or(usual.max_wal_size);
+        let sender_timeout = self.wal_sender_timeout;
+        let delay = self.max_standby_streaming_delay;
+        PostgresRules {
+            standby_names: names.unwrap_or_else(StandbyNames::default),
+            sender_timeout: resolver.server_timeout(
+                sender_timeout,
+                usual.sender_timeout,
+                &at.key("wal_sender_timeout"),
+            ),
+            max_standby_delay: delay.map_or(usual.max_standby_delay, |it| {
+                resolver.span(it, &at.key("max_standby_streaming_delay"))
+            }),
+            hot_standby_feedback: self.hot_standby_feedback.unwrap_or(usual.hot_standby_feedback),
+            lock_timeout: self
+                .lock_timeout
+                .map(|it| resolver.period(it, "a timeout", &at.key("lock_timeout"))),
+            max_wal_size: max_wal_size.filter(|_| !self.slots.unwrap_or(patroni.is_some())),
+            wal_keep_size: self.wal_keep_size.map_or(usual.wal_keep_size, |size| size.0),
+            write_size: self.write_size.map_or(usual.write_size, |size| size.0.max(1)),
+            show_after: self.show_after.as_ref().map(|it| resolver.delay(it, &at.key("show_after"))),
+        }
+    }
+}
+
+impl ProtocolConfig for PostgresConfig {
+    fn apply_to(
+        &self,
+        resolver: &mut PresetResolver<'_>,
+        _: Option<VersionVectorConfig>,
+        at: PathRef,
+    ) -> Option<ErrorText> {
+        let usual = self.shared_policy(SqlDialect::Postgres, resolver, at);
+        let patroni = resolver.patroni((self.failover, self.patroni.as_ref()), at);
+        let timeout = self.wal_receiver_timeout;
+        let policy = SqlPolicy {
+            receiver_timeout: resolver.server_timeout(
+                timeout,
+                usual.receiver_timeout,
+                &at.key("wal_receiver_timeout"),
+            ),
+            synchronous_commit: self.synchronous_commit.unwrap_or(usual.synchronous_commit),
+            postgres: self.rules(patroni, resolver, at),
+            patroni,
+            ..usual
+        };
+        Some(resolver.use_sql(policy, self.timeout, at))
+    }
+
+    fn changes(now: &ClusterSettings, _: usize, inside: &str) -> Option<Vec<PresetChange>> {
+        now.sql().filter(|policy| policy.is_postgres()).map(|policy| cures::of(policy, inside))
+    }
+}
+
+impl ProtocolConfig for MariadbConfig {
+    fn apply_to(
+        &self,
+        resolver: &mut PresetResolver<'_>,
+        _: Option<VersionVectorConfig>,
+        at: PathRef,
+    ) -> Option<ErrorText> {
+        let usual = self.shared_policy(SqlDialect::Mariadb, resolver, at);
+        let wait = self.rpl_semi_sync_master_timeout;
+        let mariadb = MariadbRules {
+            semi_sync_timeout: wait.map_or(usual.mariadb.semi_sync_timeout, |it| {
+                resolver.period(it, "a timeout", &at.key("rpl_semi_sync_master_timeout"))
+            }),
+            read_only: self.read_only.unwrap_or(usual.mariadb.read_only),
+            binlog_format: self.binlog_format.unwrap_or(usual.mariadb.binlog_format),
+            rejoin: self.rejoin.unwrap_or(usual.mariadb.rejoin),
+        };
+        let mut timeout = |written, usual, key| resolver.server_timeout(written, usual, &at.key(key));
+        let policy = SqlPolicy {
+            receiver_timeout: timeout(self.slave_net_timeout, usual.receiver_timeout, "slave_net_timeout"),
+            connect_retry: timeout(self.master_connect_retry, usual.connect_retry, "master_connect_retry"),
+            semi_sync: self.semi_sync.unwrap_or(usual.semi_sync),
+            mariadb,
+            ..usual
+        };
+        Some(resolver.use_sql(policy, self.timeout, at))
+    }
+
+    fn changes(now: &ClusterSettings, _: usize, inside: &str) -> Option<Vec<PresetChange>> {
+        now.sql().filter(|policy| !policy.is_postgres()).map(|policy| cures::of(policy, inside))
+    }
+}

@@ -1,0 +1,91 @@
+//! `failover: patroni` and its settings.
+
+use serde::Deserialize;
+
+use crate::{
+    base::SimDuration,
+    protocol::sql::policy::{EtcdReach, PatroniRules, PatroniSyncMode},
+    scenario::{file::ByteSize, path::PathRef, resolve::PresetResolver},
+};
+
+/// A rewind by Patroni keeps a server away for this long (P11).
+const REWIND_TIME: SimDuration = SimDuration::secs(15);
+
+/// What promotes a standby if the primary is gone.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum FailoverManager {
+    /// Only an administrator.
+    Off,
+    /// Patroni with etcd, behind a balancer that asks it every 3s.
+    Patroni,
+}
+
+/// The settings of Patroni.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct PatroniConfig {
+    /// The life of the leader lock: at least `loop_wait` and twice `retry_timeout`. Default: 30s.
+    pub ttl: Option<SimDuration>,
+    /// The time between two rounds: 1s or more. Default: 10s.
+    pub loop_wait: Option<SimDuration>,
+    /// How long the leader tries to reach etcd before it stops its database: 1s or more. Default: 10s.
+    pub retry_timeout: Option<SimDuration>,
+    /// A standby may take over if it lacks no more than this of the position in etcd. Default: 1MiB.
+    pub maximum_lag_on_failover: Option<ByteSize>,
+    /// Whether Patroni chooses synchronous standbys. Only those may take over then. Default: `off`.
+    pub synchronous_mode: Option<PatroniSyncMode>,
+    /// Whether the leader goes on without etcd as long as all members answer it. Default: false.
+    pub failsafe_mode: Option<bool>,
+    /// Whether Patroni rewinds a server whose log has diverged. Default: false.
+    pub use_pg_rewind: Option<bool>,
+    /// Which servers reach etcd during a partition. Default: `majority_side`.
+    pub etcd: Option<EtcdReach>,
+    /// The balancer checks `/replica?lag=` with this size. Default: it checks `/replica`.
+    pub replica_lag: Option<ByteSize>,
+}
+
+impl PresetResolver<'_> {
+    /// `section` is the place of `postgres`.
+    pub(super) fn patroni(
+        &mut self,
+        (manager, written): (Option<FailoverManager>, Option<&PatroniConfig>),
+        section: PathRef,
+    ) -> Option<PatroniRules> {
+        let at = section.key("patroni");
+        if manager != Some(FailoverManager::Patroni) {
+            if written.is_some() {
+                self.add_error(&at, "Patroni does not run here", "write `failover: patroni` beside it");
+            }
+            return None;
+        }
+        let config = written.cloned().unwrap_or_default();
+        let mut time = |written: Option<SimDuration>, usual, key| {
+            let usual = SimDuration::secs(usual);
+            written
+                .map_or(usual, |span| self.span_at_least(span, SimDuration::secs(1), "a time", &at.key(key)))
+        };
+        let (ttl, loop_wait) = (time(config.ttl, 30, "ttl"), time(config.loop_wait, 10, "loop_wait"));
+        let retry_timeout = time(config.retry_timeout, 10, "retry_timeout");
+        let least = SimDuration(loop_wait.0 + 2 * retry_timeout.0);
+        if ttl < least {
+            let help = format!(
+                "Patroni needs `loop_wait` + 2 × `retry_timeout` ≤ `ttl`: write a `ttl` of {least} or more"
+            );
+            self.add_error(&at, "the lock would run out while its holder still leads", help);
+        }
+        Some(PatroniRules {
+            ttl,
+            loop_wait,
+            retry_timeout,
+            max_failover_lag: config.maximum_lag_on_failover.map_or(1 << 20, |size| size.0),
+            synchronous_mode: config.synchronous_mode.unwrap_or(PatroniSyncMode::Off),
+            failsafe_mode: config.failsafe_mode.unwrap_or(false),
+            rewind_time: config.use_pg_rewind.unwrap_or(false).then_some(REWIND_TIME),
+            etcd: config.etcd.unwrap_or(EtcdReach::MajoritySide),
+            replica_lag: config.replica_lag.map(|size| size.0),
+        })
+    }
+}

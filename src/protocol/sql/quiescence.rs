@@ -1,0 +1,198 @@
+//! SQL servers seen from outside: their true state, what their monitoring says, and the writes that they still hide.
+
+use std::sync::Arc;
+
+use super::{
+    ApplyState, ProcessState, ReceiverState, ReplicationFault, SqlMessage, SqlRole, SqlServer,
+    message::SqlMessageBody,
+    policy::{AdminOrder, SemiSyncMode},
+};
+use crate::{
+    base::{KeyId, NodeId, SimDuration, WriteId},
+    data::{KeyState, Version},
+    protocol::ProtocolMessage,
+    sim::{NetworkMessage, Simulation},
+};
+
+/// One SQL server at one instant.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SqlServerView {
+    pub role: SqlRole,
+    pub process: ProcessState,
+    /// The server that it is configured to follow.
+    pub follows: Option<NodeId>,
+    pub receiver: ReceiverState,
+    pub apply: ApplyState,
+    /// Why it gets no further.
+    pub fault: Option<ReplicationFault>,
+    /// The number of writes in its log, and of those among them that its readers see.
+    pub received: u64,
+    pub applied: u64,
+    /// Writes that it has, and that its readers do not see yet; the oldest first, at most [`Self::MAX_HIDDEN`].
+    pub hidden: Vec<(KeyId, WriteId)>,
+    /// Commits that wait for a standby.
+    pub waiting_commits: usize,
+    /// The standbys whose confirmation counts now.
+    pub synchronous: Vec<NodeId>,
+    /// True if MariaDB has fallen back to asynchronous commits.
+    pub is_semi_sync_suspended: bool,
+    /// `None` on a primary.
+    pub monitored_lag: Option<MonitoredLag>,
+    /// `None` without Patroni.
+    pub patroni: Option<PatroniStatus>,
+}
+
+impl SqlServerView {
+    pub const MAX_HIDDEN: usize = 64;
+}
+
+/// A standby's lag as operators see it: PostgreSQL's `replay_lag`, or MariaDB's `Seconds_Behind_Master`. Both are wrong
+/// during a partition (PostgreSQL 16, MariaDB 10 to 13).
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum MonitoredLag {
+    Of(SimDuration),
+    /// `replay_lag` is NULL, as the standby was current and idle at its last report.
+    Idle,
+    /// The standby has no row in `pg_stat_replication`; `Seconds_Behind_Master` is NULL.
+    Unknown,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum PatroniStatus {
+    Down,
+    /// It does not believe that it holds the lock.
+    Member,
+    /// It believes that it holds the lock.
+    Leader,
+    /// It no longer reaches etcd.
+    WithoutEtcd,
+}
+
+/// True if `to` would add a write of this message to its log, or take its copy.
+pub(crate) fn brings_new_data(
+    run: &Simulation,
+    (from, to): (NodeId, NodeId),
+    message: &SqlMessage,
+    _: impl Fn(NodeId, KeyId, &KeyState) -> bool,
+) -> bool {
+    let receiver = run.sql_server(to).filter(|server| server.is_upstream((from, message.connection)));
+    receiver.is_some_and(|server| match &message.body {
+        SqlMessageBody::Entries { entries, .. } => {
+            entries.last().is_some_and(|last| last.end.writes > server.log.end().writes)
+        }
+        SqlMessageBody::Copy(_) => server.upstream.needs.is_some(),
+        _ => false,
+    })
+}
+
+impl Simulation {
+    /// `None` under another protocol.
+    pub(crate) fn sql_server(&self, node: NodeId) -> Option<&SqlServer> {
+        self.replica_at(node).sql()
+    }
+
+    fn sql_servers(&self) -> impl Iterator<Item = (NodeId, &SqlServer)> {
+        self.node_ids().map_while(|node| Some((node, self.sql_server(node)?)))
+    }
+
+    /// Why `node` cannot carry out this order now.
+    pub(crate) fn order_error(&self, node: NodeId, order: AdminOrder) -> Option<&'static str> {
+        self.sql_server(node)?.order_error(node, order, &self.etcd().unreachable_from)
+    }
+
+    /// True if a running server has writes in its log that its readers do not see yet.
+    pub(crate) fn has_hidden_writes(&self) -> bool {
+        self.sql_servers().any(|(node, server)| self.is_up(node) && server.hidden_writes().next().is_some())
+    }
+
+    /// The servers that have `write` in their log, and do not show it yet.
+    pub fn hiding(&self, write: &Version) -> impl Iterator<Item = NodeId> {
+        let hides = move |server: &SqlServer| server.hidden_writes().any(|hidden| hidden.id == write.id);
+        self.sql_servers().filter(move |(_, server)| hides(server)).map(|(node, _)| node)
+    }
+
+    /// True if a server has yet to show `write`, or a later write on top of it.
+    pub(crate) fn is_only_logged(&self, write: &Version) -> bool {
+        let keeps = |hidden: &Arc<Version>| hidden.key == write.key && hidden.reflects(write);
+        self.sql_servers().any(|(_, server)| server.hidden_writes().any(keeps))
+    }
+
+    /// True if a running standby has received `write`, and no pause or error keeps it from applying it.
+    pub(crate) fn will_apply(&self, write: &Version) -> bool {
+        let applies = |server: &SqlServer| {
+            !server.is_down()
+                && matches!(server.replay.state, ApplyState::Running | ApplyState::BlockedByQuery)
+        };
+        self.hiding(write).any(|node| self.is_up(node) && self.sql_server(node).is_some_and(applies))
+    }
+
+    /// True if this report may let a waiting commit go.
+    pub(crate) fn confirms_commit(&self, message: &NetworkMessage) -> bool {
+        let ProtocolMessage::Sql(contents) = &message.body else { return false };
+        let (SqlMessageBody::Status { report: Some(report), .. }, Some(policy)) =
+            (&contents.body, self.settings().sql())
+        else {
+            return false;
+        };
+        let oldest = self.sql_server(message.to).and_then(|server| server.commits.pending.first());
+        oldest.is_some_and(|commit| report.confirmed(policy) >= commit.position)
+    }
+
+    /// `None` on a primary, and under another protocol.
+    pub fn monitored_lag(&self, node: NodeId) -> Option<MonitoredLag> {
+        let server = self.sql_server(node).filter(|server| server.role != SqlRole::Primary)?;
+        if self.settings().sql()?.is_postgres() {
+            let primary = server.upstream.primary.and_then(|primary| self.sql_server(primary));
+            let link = primary.and_then(|primary| primary.links.iter().find(|link| link.standby == node));
+            let lag = link.map(|link| link.replay_lag.map_or(MonitoredLag::Idle, MonitoredLag::Of));
+            return Some(lag.unwrap_or(MonitoredLag::Unknown));
+        }
+        let is_applying = matches!(server.replay.state, ApplyState::Running | ApplyState::Ahead);
+        if server.upstream.state != ReceiverState::Streaming || !is_applying {
+            return Some(MonitoredLag::Unknown);
+        }
+        let next = server.log.next(server.replay.applied);
+        let age = next.map_or(0, |entry| self.position().at.since(entry.written_at).0);
+        Some(MonitoredLag::Of(SimDuration::secs(age / SimDuration::secs(1).0)))
+    }
+
+    /// `None` under another protocol.
+    pub fn sql_view(&self, node: NodeId) -> Option<SqlServerView> {
+        let (server, policy) = (self.sql_server(node)?, self.settings().sql()?);
+        let (agent, received) = (&server.patroni, server.log.end().writes);
+        let applied = match server.role {
+            SqlRole::Primary => received - server.hidden_writes().count() as u64,
+            SqlRole::Promoting(_) | SqlRole::Standby => server.replay.applied.writes,
+        };
+        let hidden = server.hidden_writes().take(SqlServerView::MAX_HIDDEN);
+        let is_synchronous =
+            policy.is_postgres() && server.takes_writes() && policy.synchronous_standbys() > 0;
+        let links = is_synchronous.then(|| server.synchronous_links(policy).0).unwrap_or_default();
+        Some(SqlServerView {
+            role: server.role,
+            process: server.process,
+            follows: server.upstream.primary,
+            receiver: server.upstream.state,
+            apply: server.replay.state,
+            fault: if let ApplyState::Failed(fault) = server.replay.state {
+                Some(fault)
+            } else {
+                server.upstream.fault
+            },
+            received,
+            applied,
+            hidden: hidden.map(|version| (version.key, version.id)).collect(),
+            waiting_commits: if server.is_running() { server.commits.pending.len() } else { 0 },
+            synchronous: links.iter().map(|link| link.standby).collect(),
+            is_semi_sync_suspended: server.commits.is_semi_sync_suspended
+                && policy.semi_sync != SemiSyncMode::Off,
+            monitored_lag: self.monitored_lag(node),
+            patroni: policy.patroni.map(|_| match agent.round_at {
+                None => PatroniStatus::Down,
+                Some(_) if agent.etcd_lost_at.is_some() => PatroniStatus::WithoutEtcd,
+                Some(_) if agent.holds_lock => PatroniStatus::Leader,
+                Some(_) => PatroniStatus::Member,
+            }),
+        })
+    }
+}

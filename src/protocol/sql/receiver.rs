@@ -1,0 +1,190 @@
+//! The receiving end of replication: a standby connects to its primary, and notices when it falls silent.
+
+use super::{
+    ApplyState, ReceiverState, ReplicationFault, SqlEvent, SqlRole, SqlServer, SqlTimer,
+    context::SqlContext,
+    log::{SqlEntry, SqlPosition},
+    message::{SqlMessageBody as Body, StandbyReport},
+    policy::RejoinMode,
+};
+use crate::base::{NodeId, SimDuration, SimTime};
+
+/// The seconds after which Linux 6.5 and later repeats a request to connect (PostgreSQL 4, MariaDB 3).
+const SYN_RETRIES: [u64; 10] = [1, 2, 3, 4, 5, 7, 11, 19, 35, 67];
+/// Linux gives an attempt to connect up after this time. MariaDB does so after its `slave_net_timeout`.
+const CONNECT_TIMEOUT: SimDuration = SimDuration::secs(133);
+/// PostgreSQL: `wal_receiver_status_interval`.
+const STATUS_INTERVAL: SimDuration = SimDuration::secs(10);
+
+impl SqlServer {
+    /// True if a message on this connection is meant for the standby's present one.
+    pub(super) fn is_upstream(&self, (from, connection): (NodeId, u64)) -> bool {
+        self.upstream.primary == Some(from)
+            && self.upstream.connection == connection
+            && matches!(self.upstream.state, ReceiverState::Connecting | ReceiverState::Streaming)
+    }
+
+    /// Closes the connection to the primary. The receiver is idle afterwards, unless it is paused.
+    pub(super) fn disconnect(&mut self, ctx: &mut SqlContext) {
+        let connection = self.upstream.connection;
+        if let Some(primary) =
+            self.upstream.primary.filter(|primary| self.is_upstream((*primary, connection)))
+        {
+            self.send(primary, connection, Body::CloseByStandby, ctx);
+        }
+        if self.upstream.state != ReceiverState::Paused {
+            self.upstream.state = ReceiverState::Idle;
+        }
+    }
+
+    /// Begins an attempt to connect, if the server is a standby that can.
+    pub(super) fn connect(&mut self, ctx: &mut SqlContext) {
+        self.disconnect(ctx);
+        let may_receive = self.role == SqlRole::Standby && !self.is_down() || self.upstream.needs.is_some();
+        if may_receive && self.upstream.primary.is_some() && self.upstream.state == ReceiverState::Idle {
+            self.upstream.connection += 1;
+            (self.upstream.state, self.upstream.since) = (ReceiverState::Connecting, ctx.now);
+            self.upstream.last_packet = 0;
+            self.request_connection(ctx);
+        }
+    }
+
+    fn request_connection(&mut self, ctx: &mut SqlContext) {
+        let limit = if ctx.policy.is_postgres() { CONNECT_TIMEOUT } else { ctx.policy.receiver_timeout };
+        let elapsed = ctx.now.since(self.upstream.since);
+        let Some(primary) = self.upstream.primary.filter(|_| elapsed < limit) else { return self.rest(ctx) };
+        let body = match self.upstream.needs {
+            Some(_) => Body::RequestCopy,
+            None => Body::Connect(self.log.history().clone()),
+        };
+        self.send(primary, self.upstream.connection, body, ctx);
+        let next = SYN_RETRIES.map(SimDuration::secs).into_iter().find(|after| *after > elapsed);
+        let due = self.upstream.since + next.map_or(limit, |next| next.min(limit));
+        self.upstream.check_at = ctx.wake_at(due, SqlTimer::CheckPrimary);
+    }
+
+    /// Waits before the next attempt (PostgreSQL 5, MariaDB 3, 4).
+    fn rest(&mut self, ctx: &mut SqlContext) {
+        self.disconnect(ctx);
+        self.upstream.state = ReceiverState::Resting;
+        self.upstream.check_at = ctx.wake_after(ctx.policy.connect_retry, SqlTimer::CheckPrimary);
+    }
+
+    pub(super) fn check_upstream(&mut self, ctx: &mut SqlContext) {
+        let Some(primary) = self.upstream.primary.filter(|_| self.upstream.check_at <= ctx.now) else {
+            return;
+        };
+        match self.upstream.state {
+            ReceiverState::Idle | ReceiverState::Paused => {}
+            ReceiverState::Connecting => self.request_connection(ctx),
+            ReceiverState::Resting => self.connect(ctx),
+            ReceiverState::Streaming if ctx.now.since(self.upstream.since) >= ctx.policy.receiver_timeout => {
+                ctx.emit(SqlEvent::TimedOut { primary });
+                self.connect(ctx);
+            }
+            ReceiverState::Streaming => {
+                if ctx.policy.is_postgres() {
+                    self.send_status(None, ctx);
+                }
+                self.schedule_upstream_check(ctx);
+            }
+        }
+    }
+
+    pub(super) fn schedule_upstream_check(&mut self, ctx: &mut SqlContext) {
+        let mut due = self.upstream.since + ctx.policy.receiver_timeout;
+        if ctx.policy.is_postgres() {
+            due =
+                due.min(ctx.now + STATUS_INTERVAL.min(SimDuration(ctx.policy.postgres.sender_timeout.0 / 2)));
+        }
+        self.upstream.check_at = ctx.wake_at(due, SqlTimer::CheckPrimary);
+    }
+
+    /// Tells the primary how far the standby has the log. `applied` is when the primary wrote the entry that the standby
+    /// has just applied.
+    pub(super) fn send_status(&mut self, applied: Option<SimTime>, ctx: &mut SqlContext) {
+        let Some(primary) = self.upstream.primary else { return };
+        if self.upstream.state == ReceiverState::Streaming {
+            let report = StandbyReport {
+                received: self.log.end(),
+                stored: self.stored,
+                applied: self.replay.applied,
+                lag_since: applied.or_else(|| Some(self.log.next(self.replay.applied)?.written_at)),
+            };
+            let body = Body::Status { packet: self.upstream.last_packet, report: Some(report) };
+            self.send(primary, self.upstream.connection, body, ctx);
+        }
+    }
+
+    pub(super) fn on_accept(
+        &mut self,
+        primary: NodeId,
+        (from, missed): (SqlPosition, u64),
+        ctx: &mut SqlContext,
+    ) {
+        if self.upstream.state != ReceiverState::Connecting {
+            return;
+        }
+        (self.upstream.state, self.upstream.since) = (ReceiverState::Streaming, ctx.now);
+        self.upstream.fault = None;
+        if from < self.log.end() {
+            // An old primary of MariaDB keeps the rows of its extra transactions.
+            self.close_links(ctx);
+            self.log.truncate(from);
+            (self.stored, self.replay.applied) = (from, from);
+            self.replay.backlog.clear();
+            if ctx.policy.mariadb.rejoin == RejoinMode::GtidStrictMode {
+                self.replay.state = ApplyState::Ahead;
+            }
+        }
+        ctx.emit(SqlEvent::Connected { primary, missed });
+        self.schedule_upstream_check(ctx);
+        self.send_status(None, ctx);
+    }
+
+    /// PostgreSQL tries again for ever; MariaDB's IO thread stops (PostgreSQL 30, 36; MariaDB 9).
+    pub(super) fn on_refusal(&mut self, fault: ReplicationFault, ctx: &mut SqlContext) {
+        if self.upstream.fault.replace(fault) != Some(fault) {
+            ctx.emit(SqlEvent::Failed(fault));
+        }
+        self.upstream.state = ReceiverState::Idle;
+        if ctx.policy.is_postgres() {
+            self.rest(ctx);
+        }
+    }
+
+    pub(super) fn on_close(&mut self, primary: NodeId, ctx: &mut SqlContext) {
+        if std::mem::replace(&mut self.upstream.state, ReceiverState::Idle) == ReceiverState::Streaming {
+            ctx.emit(SqlEvent::Disconnected { primary });
+            self.connect(ctx);
+        } else {
+            self.rest(ctx);
+        }
+    }
+
+    pub(super) fn on_entries(
+        &mut self,
+        packet: u64,
+        after: SqlPosition,
+        entries: &[SqlEntry],
+        ctx: &mut SqlContext,
+    ) {
+        if self.upstream.state != ReceiverState::Streaming {
+            // The answer to its request was lost.
+            return self.connect(ctx);
+        }
+        let end = self.log.end();
+        if after > end {
+            // TCP delivers in order: the lost packet before this one comes again. An empty retransmission does not.
+            return if entries.is_empty() { self.connect(ctx) } else { self.send_status(None, ctx) };
+        }
+        (self.upstream.since, self.upstream.last_packet) = (ctx.now, packet);
+        for entry in entries.iter().filter(|entry| entry.end > end) {
+            self.log.push(entry.clone());
+        }
+        if self.log.end() > end {
+            self.queue_for_apply(end, ctx);
+        }
+        self.send_status(None, ctx);
+    }
+}

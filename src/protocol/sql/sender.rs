@@ -1,0 +1,266 @@
+//! The sending end of replication. A connection outlives a short partition: TCP sends the first lost packet again
+//! after 0.21 s × (2ⁿ − 1), and everything else waits behind it (PostgreSQL 2, MariaDB 1).
+
+use std::sync::Arc;
+
+use super::{
+    ReplicationFault, SqlEvent, SqlRole, SqlServer, SqlTimer,
+    context::SqlContext,
+    log::{LogHistory, SqlPosition},
+    message::{DataCopy, SqlMessageBody as Body, StandbyReport},
+    policy::{RejoinMode, SemiSyncMode},
+    replica::{CommitStage, StandbyLink},
+};
+use crate::base::{NodeId, SimDuration, SimTime};
+
+/// Linux's shortest retransmission timeout, as measured on a LAN, without the round trip.
+const MIN_RTO: SimDuration = SimDuration::millis(208);
+/// Linux: `TCP_RTO_MAX`.
+const MAX_RTO: SimDuration = SimDuration::secs(120);
+/// Linux: `tcp_retries2`.
+const MAX_RETRIES: u32 = 15;
+/// The small writes that filled MariaDB's send buffer in the measured runs (MariaDB 5).
+const SEND_BUFFER_WRITES: u64 = 3_000;
+/// MariaDB: `net_write_timeout`.
+const WRITE_TIMEOUT: SimDuration = SimDuration::secs(60);
+
+/// TCP's retransmission timeout after `retries` retransmissions in vain.
+fn retransmission_timeout(to: NodeId, retries: u32, ctx: &SqlContext) -> SimDuration {
+    let network = ctx.inputs.network;
+    let one_way =
+        |from, to| network.tail_latency(from, to).0.min(network.typical(from, to).0.saturating_mul(4));
+    let first = MIN_RTO.0.saturating_add(one_way(ctx.me, to)).saturating_add(one_way(to, ctx.me));
+    SimDuration(first.saturating_mul(1 << retries).min(MAX_RTO.0.max(first)))
+}
+
+impl SqlServer {
+    pub(super) fn link_index(&self, standby: NodeId) -> Option<usize> {
+        self.links.iter().position(|link| link.standby == standby)
+    }
+
+    /// A standby asks for the log after its own.
+    pub(super) fn on_connect(
+        &mut self,
+        (from, connection): (NodeId, u64),
+        log: &LogHistory,
+        ctx: &mut SqlContext,
+    ) {
+        let index = self.link_index(from);
+        if index.is_some_and(|index| self.links[index].connection >= connection) {
+            // The standby has repeated its request before the answer came.
+            return;
+        }
+        let common = log.common_prefix(self.log.history());
+        let is_behind_asker = self.role != SqlRole::Primary && common == self.log.end() && common < log.end;
+        if !self.is_running() || is_behind_asker || self.upstream.needs.is_some() {
+            return self.send(from, connection, Body::CloseByPrimary, ctx);
+        }
+        // An old primary of MariaDB asks only for what it has not applied as a replica (MariaDB 31).
+        let ignores_own_writes = !ctx.policy.is_postgres()
+            && ctx.policy.mariadb.rejoin != RejoinMode::CurrentPos
+            && log.last_timeline().primary == from;
+        if common < log.end && !ignores_own_writes {
+            return self.send(from, connection, Body::Refuse(ReplicationFault::Diverged), ctx);
+        } else if common < self.log.start() {
+            return self.send(from, connection, Body::Refuse(ReplicationFault::LogRemoved), ctx);
+        }
+        let missed = self.served_end(ctx).writes.saturating_sub(common.writes);
+        self.send(from, connection, Body::Accept { from: common, missed }, ctx);
+        let Some(index) = index else { return self.open_link((from, connection), common, ctx) };
+        let old = &mut self.links[index];
+        old.successor = Some((connection, common));
+        // MariaDB first waits for the thread of the old connection (MariaDB 5, 6).
+        let is_semi_sync = ctx.policy.semi_sync != SemiSyncMode::Off;
+        if old.blocked_since.is_none() && !(is_semi_sync && old.retries > 0) {
+            self.end_link(index, ctx);
+        }
+    }
+
+    pub(super) fn on_copy_request(&mut self, (from, connection): (NodeId, u64), ctx: &mut SqlContext) {
+        if !self.is_running() {
+            return self.send(from, connection, Body::CloseByPrimary, ctx);
+        }
+        let mut rows = ctx.store.versions().to_vec();
+        let mut applied = self.replay.applied;
+        if self.role == SqlRole::Primary {
+            self.flush(ctx);
+            applied = self.log.end();
+            for commit in self.commits.pending.iter().filter(|commit| commit.stage != CommitStage::Shown) {
+                rows.retain(|row| row.key != commit.version.key);
+                rows.push(Arc::clone(&commit.version));
+            }
+        }
+        let copy = DataCopy { rows, applied, log: self.log.clone() };
+        self.send(from, connection, Body::Copy(Arc::new(copy)), ctx);
+    }
+
+    fn open_link(&mut self, (standby, connection): (NodeId, u64), from: SqlPosition, ctx: &mut SqlContext) {
+        let link = StandbyLink::new(standby, connection, from, ctx.now);
+        self.links.push(StandbyLink { catch_up_to: self.served_end(ctx), ..link });
+        self.schedule_link_check(self.links.len() - 1, ctx);
+        self.stream(ctx);
+    }
+
+    /// Forgets a connection, and serves the one that waited for that.
+    pub(super) fn end_link(&mut self, index: usize, ctx: &mut SqlContext) {
+        let StandbyLink { standby, successor, .. } = self.links.remove(index);
+        if let Some((connection, from)) = successor {
+            self.open_link((standby, connection), from, ctx);
+        }
+    }
+
+    pub(super) fn close_links(&mut self, ctx: &mut SqlContext) {
+        for link in std::mem::take(&mut self.links) {
+            let connection = link.successor.map_or(link.connection, |(connection, _)| connection);
+            self.send(link.standby, connection, Body::CloseByPrimary, ctx);
+        }
+    }
+
+    /// The end of the log that this server sends. A PostgreSQL standby passes its log on; a MariaDB replica does not
+    /// (`log_slave_updates` is off).
+    fn served_end(&self, ctx: &SqlContext) -> SqlPosition {
+        if ctx.policy.is_postgres() || self.role == SqlRole::Primary {
+            self.stored
+        } else {
+            SqlPosition::default()
+        }
+    }
+
+    /// Sends each standby the entries that it has not been sent, unless TCP has stalled.
+    pub(super) fn stream(&mut self, ctx: &mut SqlContext) {
+        let (start, end) = (self.log.start(), self.served_end(ctx));
+        let is_lost = |link: &mut StandbyLink| link.retries == 0 && link.sent < start && link.sent < end;
+        for link in self.links.extract_if(.., is_lost).collect::<Vec<_>>() {
+            self.send(link.standby, link.connection, Body::Refuse(ReplicationFault::LogRemoved), ctx);
+        }
+        for index in 0..self.links.len() {
+            let link = &mut self.links[index];
+            if link.retries == 0 && link.sent < end {
+                self.send_packet(index, end, ctx);
+            } else if !ctx.policy.is_postgres()
+                && link.blocked_since.is_none()
+                && end.writes.saturating_sub(link.sent.writes) >= SEND_BUFFER_WRITES
+            {
+                link.blocked_since = Some(ctx.now);
+                self.schedule_link_check(index, ctx);
+            }
+        }
+    }
+
+    /// Sends the log up to `end` as a new packet.
+    fn send_packet(&mut self, index: usize, end: SqlPosition, ctx: &mut SqlContext) {
+        let link = &mut self.links[index];
+        let after = std::mem::replace(&mut link.sent, end);
+        link.packets_sent += 1;
+        link.last_sent = ctx.now;
+        link.unacknowledged.push_back((link.packets_sent, ctx.now, after));
+        if link.unacknowledged.len() == 1 {
+            self.schedule_retransmission(index, ctx);
+        }
+        self.transmit(index, after, ctx);
+    }
+
+    fn transmit(&mut self, index: usize, after: SqlPosition, ctx: &mut SqlContext) {
+        let StandbyLink { standby, connection, sent, packets_sent: packet, .. } = self.links[index];
+        // An empty packet shows the standby a gap, if the log no longer has these entries.
+        let after = if after < self.log.start() { sent } else { after };
+        let entries = self.log.between(after, sent).cloned().collect();
+        self.send(standby, connection, Body::Entries { packet, after, entries }, ctx);
+    }
+
+    fn schedule_retransmission(&mut self, index: usize, ctx: &mut SqlContext) {
+        let link = &mut self.links[index];
+        let Some((_, sent_at, _)) = link.unacknowledged.front() else { return };
+        let since = if link.retries == 0 { *sent_at } else { ctx.now };
+        let due = since + retransmission_timeout(link.standby, link.retries, ctx);
+        link.retry_at = ctx.wake_at(due, SqlTimer::Retransmit(link.standby));
+    }
+
+    pub(super) fn retransmit(&mut self, standby: NodeId, ctx: &mut SqlContext) {
+        let Some(index) = self.link_index(standby) else { return };
+        let link = &mut self.links[index];
+        let Some(&(.., after)) = link.unacknowledged.front().filter(|_| link.retry_at <= ctx.now) else {
+            return;
+        };
+        if link.retries == MAX_RETRIES {
+            return self.drop_standby(index, ctx);
+        }
+        link.retries += 1;
+        self.schedule_retransmission(index, ctx);
+        self.transmit(index, after, ctx);
+    }
+
+    fn drop_standby(&mut self, index: usize, ctx: &mut SqlContext) {
+        let StandbyLink { standby, connection, successor, .. } = self.links[index];
+        if successor.is_none() {
+            ctx.emit(SqlEvent::DroppedStandby { standby });
+        }
+        self.send(standby, connection, Body::CloseByPrimary, ctx);
+        self.end_link(index, ctx);
+    }
+
+    pub(super) fn schedule_link_check(&mut self, index: usize, ctx: &mut SqlContext) {
+        let link = &mut self.links[index];
+        let keepalive = link.last_sent + SimDuration(ctx.policy.receiver_timeout.0 / 2);
+        let due = link_deadline(link, ctx).map_or(keepalive, |deadline| deadline.min(keepalive));
+        link.check_at = ctx.wake_at(due, SqlTimer::CheckStandby(link.standby));
+    }
+
+    /// Gives a silent standby up, or sends an idle one a keepalive.
+    pub(super) fn check_link(&mut self, standby: NodeId, ctx: &mut SqlContext) {
+        let is_due = |index: &usize| self.links[*index].check_at <= ctx.now;
+        let Some(index) = self.link_index(standby).filter(is_due) else { return };
+        let link = &mut self.links[index];
+        if link_deadline(link, ctx).is_some_and(|deadline| deadline <= ctx.now) {
+            return self.drop_standby(index, ctx);
+        }
+        if ctx.now.since(link.last_sent).0 >= ctx.policy.receiver_timeout.0 / 2 {
+            link.last_sent = ctx.now;
+            let end = link.sent;
+            if link.retries == 0 {
+                self.send_packet(index, end, ctx);
+            }
+        }
+        self.schedule_link_check(index, ctx);
+    }
+
+    pub(super) fn on_status(
+        &mut self,
+        (from, connection): (NodeId, u64),
+        (packet, report): (u64, Option<StandbyReport>),
+        ctx: &mut SqlContext,
+    ) {
+        let link = self.link_index(from).filter(|index| self.links[*index].connection == connection);
+        let Some(index) = link else { return self.send(from, connection, Body::CloseByPrimary, ctx) };
+        let link = &mut self.links[index];
+        if let Some(report) = report {
+            (link.report, link.last_heard) = (report, ctx.now);
+            link.replay_lag = report.lag_since.map(|since| ctx.now.since(since));
+        }
+        if link.unacknowledged.front().is_some_and(|(oldest, ..)| *oldest <= packet) {
+            link.unacknowledged.retain(|(number, ..)| *number > packet);
+            (link.retries, link.blocked_since) = (0, None);
+            self.schedule_retransmission(index, ctx);
+        }
+        if self.commits.is_semi_sync_suspended && self.links[index].report.received >= self.log.end() {
+            self.commits.is_semi_sync_suspended = false;
+            ctx.emit(SqlEvent::SemiSyncResumed);
+        }
+        // Any acknowledgement lets the threads of old semi-synchronous connections end (MariaDB 6).
+        while let Some(old) =
+            self.links.iter().position(|it| it.successor.is_some() && it.blocked_since.is_none())
+        {
+            self.end_link(old, ctx);
+        }
+        self.stream(ctx);
+    }
+}
+
+/// When the sender gives a connection up. MariaDB's does so only if it cannot write.
+fn link_deadline(link: &StandbyLink, ctx: &SqlContext) -> Option<SimTime> {
+    if ctx.policy.is_postgres() {
+        Some(link.last_heard + ctx.policy.postgres.sender_timeout)
+    } else {
+        link.blocked_since.map(|since| since + WRITE_TIMEOUT)
+    }
+}

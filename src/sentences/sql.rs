@@ -1,0 +1,191 @@
+//! The events and errors of PostgreSQL, Patroni and MariaDB.
+
+use crate::{
+    base::{NodeId, WriteId},
+    check::pluralize,
+    protocol::sql::{
+        DemotionCause, ReplicationFault, ServerPool, SqlError, SqlEvent,
+        policy::{AdminOrder, AdminTask as Task, SqlDialect},
+    },
+    sim::DisplayNames,
+};
+
+/// The database of this run; `None` under another protocol.
+pub fn sql_dialect(names: &DisplayNames) -> Option<SqlDialect> {
+    names.scenario().settings.sql().map(|policy| policy.dialect)
+}
+
+/// One line of the event list. `write` names a write with its value.
+pub fn sql_event_text(
+    node: &str,
+    event: SqlEvent,
+    names: &DisplayNames,
+    write: impl Fn(WriteId) -> String,
+) -> String {
+    let name = |node: NodeId| names.node(node);
+    let is_postgres = sql_dialect(names) != Some(SqlDialect::Mariadb);
+    match event {
+        SqlEvent::Ordered(order) => order_text(node, order, names),
+        SqlEvent::Promoted { timeline } if is_postgres => {
+            format!("{node} became primary, on timeline {timeline}")
+        }
+        SqlEvent::Promoted { .. } => format!("{node} became primary"),
+        SqlEvent::Repointed { primary } => format!("{node} now follows {}", name(primary)),
+        SqlEvent::Connected { primary, missed: 0 } => format!("{node} connected to {}", name(primary)),
+        SqlEvent::Connected { primary, missed } => {
+            format!("{node} connected to {}, and lacks {}", name(primary), pluralize(missed, "write"))
+        }
+        SqlEvent::TimedOut { primary } => {
+            format!("{node} heard nothing from {} for too long, and tries to connect anew", name(primary))
+        }
+        SqlEvent::Disconnected { primary } => format!("{node} lost its connection to {}", name(primary)),
+        SqlEvent::DroppedStandby { standby } => {
+            format!("{node} gave up its silent connection to {}", name(standby))
+        }
+        SqlEvent::Received { write: newest } => {
+            format!("{node} received {}, and has not applied it yet", write(newest))
+        }
+        SqlEvent::Failed(fault) => format!("{node} {}", fault_text(fault, names)),
+        SqlEvent::CommitCancelled { write: commit } => {
+            let warning = if is_postgres { "OK with WARNING 01000" } else { "a plain OK" };
+            format!("{node} stopped waiting for a confirmation of {}: {warning}", write(commit))
+        }
+        SqlEvent::SemiSyncSuspended => {
+            format!("{node} got no acknowledgement in time: its commits no longer wait")
+        }
+        SqlEvent::SemiSyncResumed => {
+            format!("{node} has a replica with its whole log: its commits wait again")
+        }
+        SqlEvent::QueryBlocksApply => {
+            format!("{node} stopped applying its log: a long query needs the old rows")
+        }
+        SqlEvent::QueryCancelled => {
+            format!("{node} cancelled the long query (40001), and applies its log again")
+        }
+        SqlEvent::Ready => format!("{node} accepts connections"),
+        SqlEvent::DatabaseStopped => format!("the database on {node} has stopped"),
+        SqlEvent::StartRefused => {
+            format!("PostgreSQL on {node} does not start: its log has diverged from its primary's")
+        }
+        SqlEvent::Rewound { from } => {
+            format!("pg_rewind made the data of {node} equal to that of {}", name(from))
+        }
+        SqlEvent::RewindFailed => {
+            format!("pg_rewind failed on {node}: its log lacks the last common checkpoint")
+        }
+        SqlEvent::Copied { from } => format!("{node} replaced its data by a copy of {}", name(from)),
+        SqlEvent::TookLock => format!("Patroni on {node} took the leader lock"),
+        SqlEvent::LostEtcd => format!("Patroni on {node} no longer reaches etcd"),
+        SqlEvent::Demoted(cause) => format!("Patroni stops the primary on {node}: {}", demotion_text(cause)),
+        SqlEvent::TooFarBehind => {
+            format!("{node} may not take over: it lacks more than maximum_lag_on_failover")
+        }
+        SqlEvent::SwitchoverRefused { candidate } => {
+            format!("Patroni cannot switch over to {}", name(candidate))
+        }
+        SqlEvent::ChoseStandbys { first: None, .. } => {
+            format!("Patroni on {node} finds no synchronous standby")
+        }
+        SqlEvent::ChoseStandbys { first: Some(first), count: 1 } => {
+            format!("Patroni on {node} made {} the synchronous standby", name(first))
+        }
+        SqlEvent::ChoseStandbys { count, .. } => {
+            format!("Patroni on {node} lets any of {count} standbys confirm commits")
+        }
+        SqlEvent::Offered(pool) => format!("the balancer added {node} to its pool for {}", pool_text(pool)),
+        SqlEvent::Withdrawn(pool) => {
+            format!("the balancer removed {node} from its pool for {}", pool_text(pool))
+        }
+    }
+}
+
+fn pool_text(pool: ServerPool) -> &'static str {
+    if pool == ServerPool::Primary { "writes" } else { "reads" }
+}
+
+fn demotion_text(cause: DemotionCause) -> &'static str {
+    match cause {
+        DemotionCause::EtcdUnreachable => "it cannot renew the lock",
+        DemotionCause::LockTaken => "another member holds the lock",
+        DemotionCause::Switchover => "a switchover",
+    }
+}
+
+/// Why a standby gets no further, after its name.
+pub fn fault_text(fault: ReplicationFault, names: &DisplayNames) -> String {
+    let why = match fault {
+        ReplicationFault::Diverged => "cannot follow: its log has entries that its primary lacks",
+        ReplicationFault::LogRemoved => "cannot follow: its primary has removed the log that it needs",
+        ReplicationFault::DuplicateKey => "stopped applying: the primary inserts a row that it has already",
+        ReplicationFault::MissingRow => "stopped applying: the primary changes a row that it lacks",
+        ReplicationFault::OutOfOrder => "stopped applying: it has used the next GTID number itself",
+    };
+    match sql_dialect(names) {
+        Some(SqlDialect::Mariadb) => format!("{why} ({})", fault.mariadb_code()),
+        Some(SqlDialect::Postgres) | None => why.to_owned(),
+    }
+}
+
+fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) -> String {
+    let primary = order.primary.map_or("", |primary| names.node(primary));
+    let action = match order.task {
+        Task::Follow => format!("told {node} to follow {primary}"),
+        Task::Rewind => format!("runs pg_rewind on {node} against {primary}"),
+        Task::Copy => format!("makes {node} a new copy of {primary}"),
+        Task::MoveAddress => format!("moves the primary's address to {node}"),
+        Task::Cancel => format!("cancelled the waiting commits on {node}"),
+        Task::Terminate => format!("ended the sessions of the waiting commits on {node}"),
+        Task::LongQuery => format!("began a query of {} on {node}", order.duration.unwrap_or_default()),
+        Task::Vacuum => format!("ran VACUUM on {node}"),
+        Task::VacuumTruncate => format!("ran VACUUM on {node}, which shortened the table"),
+        Task::PauseApply => format!("told {node} to stop applying its log"),
+        Task::ResumeApply => format!("told {node} to apply its log again"),
+        Task::PauseReceive => format!("told {node} to stop receiving"),
+        Task::ResumeReceive => format!("told {node} to connect again"),
+        Task::PurgeLogs => format!("purged the binary logs of {node}"),
+        Task::StopDatabase => format!("stops the database on {node}"),
+        Task::KillDatabase => format!("killed the database on {node}"),
+        Task::StartDatabase => format!("starts the database on {node}"),
+        Task::KillPatroni => format!("killed Patroni on {node}"),
+        Task::StartPatroni => format!("starts Patroni on {node}"),
+        Task::CutEtcd => format!("cut {node} off from etcd"),
+        Task::HealEtcd => format!("let {node} reach etcd again"),
+    };
+    format!("the user {action}")
+}
+
+/// The label of an error, its reason with the real code, and advice for a client over HTTP.
+pub(super) fn error_text(
+    error: SqlError,
+    server: &str,
+    names: &DisplayNames,
+) -> (String, String, &'static str) {
+    let (label, reason, advice) = match error {
+        SqlError::ReadOnly => {
+            ("read-only", format!("{server} is no primary and takes no writes"), "Ask the primary.")
+        }
+        SqlError::StartingUp => ("starting", format!("{server} is starting up"), "Ask again in a moment."),
+        SqlError::ShuttingDown => {
+            ("stopping", format!("{server} is shutting down"), "Ask another server (?at=NAME).")
+        }
+        SqlError::SessionTerminated => {
+            ("terminated", format!("{server} ended the session"), "Read the key before you write again.")
+        }
+        SqlError::LockTimeout => {
+            let reason = format!("{server} keeps the row locked for a commit that waits");
+            ("row locked", reason, "Bring a synchronous standby back, or cancel that commit.")
+        }
+        SqlError::PositionNotReached => {
+            let reason =
+                format!("{server} did not reach the log position of the client's last write in time");
+            ("too far behind", reason, "Ask again, or ask another server (?at=NAME).")
+        }
+        SqlError::NoServer => {
+            ("no server", "the balancer offers no server".into(), "Ask again, or name a server (?at=NAME).")
+        }
+    };
+    match sql_dialect(names).and_then(|dialect| error.code(dialect)) {
+        Some(code) => (format!("ERROR {code}"), format!("{reason} ({code})"), advice),
+        None => (label.to_owned(), reason, advice),
+    }
+}
