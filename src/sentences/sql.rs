@@ -16,7 +16,7 @@ pub fn sql_dialect(names: &DisplayNames) -> Option<SqlDialect> {
 }
 
 /// One line of the event list. `write` names a write with its value.
-pub fn sql_event_text(
+pub(super) fn sql_event_text(
     node: &str,
     event: SqlEvent,
     names: &DisplayNames,

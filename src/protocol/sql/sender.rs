@@ -230,7 +230,11 @@ impl SqlServer {
         (packet, report): (u64, Option<StandbyReport>),
         ctx: &mut SqlContext,
     ) {
-        let link = self.link_index(from).filter(|index| self.links[*index].connection == connection);
+        let link = self.link_index(from);
+        if link.is_some_and(|index| self.links[index].successor.is_some_and(|(next, _)| next == connection)) {
+            return;
+        }
+        let link = link.filter(|index| self.links[*index].connection == connection);
         let Some(index) = link else { return self.send(from, connection, Body::CloseByPrimary, ctx) };
         let link = &mut self.links[index];
         if let Some(report) = report {

@@ -224,7 +224,7 @@ fn settings_that_belong_together_are_missed() {
 3 |   - {at: 3s}
   |     ^^^^^^^^
   |
-  = help: give exactly one of `write`, `read`, `delete`, `increment`, `decrement`, `add`, `remove`, `join`, `leave`, `new_key`, `partition`, `isolate`, `cut`, `heal`, `repair`, `skew`, `message`, `set`, `promote`, `workload`, `say`, `predict`, `judge`, `compare`, `goal`, `hint`, `pause`, `until`, `crash`, `stop`, `restart`, `destroy`, `freeze`, `thaw`
+  = help: give exactly one of `write`, `read`, `delete`, `increment`, `decrement`, `add`, `remove`, `join`, `leave`, `new_key`, `partition`, `isolate`, `cut`, `heal`, `repair`, `skew`, `message`, `set`, `promote`, `admin`, `workload`, `say`, `predict`, `judge`, `compare`, `goal`, `hint`, `pause`, `until`, `crash`, `stop`, `restart`, `destroy`, `freeze`, `thaw`
 
 error: `answer` only makes sense beside `write` or `read` or `delete` or `increment` or `decrement` or `add` or `remove` or `judge`
  --> test.yaml:4:14
