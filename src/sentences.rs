@@ -42,7 +42,7 @@ pub use conditions::{condition_text, step_text};
 pub use config::{config_text, ratio, setting_text};
 pub use events::{EventContext, OverwriteReason, event_text};
 pub use explanations::{
-    DeliveryEffect, FRESH_READ, PreventionEffect, ReplicaFinding, commands_text, delivery_text,
+    ChangeCost, DeliveryEffect, FRESH_READ, PreventionEffect, ReplicaFinding, commands_text, delivery_text,
     endless_wait_text, missing_write_text, prevention_lines, read_text, repair_text,
 };
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
@@ -57,7 +57,7 @@ pub use settings::{
     ANTI_ENTROPY_OFF, HAS_LEADER, HINTS_OFF, NO_LEADER, NO_PRIMARY, SET_BY_REGION, Setting, level_error_text,
     level_names, overlap_text, setting_meaning,
 };
-pub use sql::{fault_text, sql_dialect};
+pub use sql::{fault_text, sql_dialect, standby_lines};
 pub use status::{ANOMALY_SEARCH_LIMIT, AwaitedEvent, StatusMessage};
 pub use text::{guarantee_text, values_text, versions_text};
 pub use writes::{WriteEnding, WriteFinding};

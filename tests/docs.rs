@@ -69,19 +69,33 @@ fn links_between_documents_lead_somewhere() {
     }
 }
 
+fn why_last_read(preset: &str) -> String {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+    command.args(["run", "-", "--why", "last-read"]).stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut child = command.spawn().expect("a program");
+    child.stdin.take().expect("a pipe").write_all(preset.as_bytes()).expect("room");
+    String::from_utf8(child.wait_with_output().expect("an end").stdout).expect("text")
+}
+
 /// The example of "Reproduce your bug" gives the answer that stands below it.
 #[test]
 fn the_readmes_preset_has_the_bug_that_it_explains() {
     let text = fs::read_to_string(root().join("README.md")).expect("the document");
     let preset =
         text.split("```yaml\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command.args(["run", "-", "--why", "last-read"]).stdin(Stdio::piped()).stdout(Stdio::piped());
-    let mut child = command.spawn().expect("a program");
-    child.stdin.take().expect("a pipe").write_all(preset.as_bytes()).expect("room");
-    let output = String::from_utf8(child.wait_with_output().expect("an end").stdout).expect("text");
+    let output = why_last_read(preset);
     let answer = text.split("```text\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an answer");
     assert!(output.contains(answer), "{output}");
+}
+
+#[test]
+fn the_readmes_read_replica_is_stale_and_its_cures_have_the_names_of_postgresql() {
+    let text = fs::read_to_string(root().join("README.md")).expect("the document");
+    let preset =
+        text.split("```yaml\n").nth(2).and_then(|rest| rest.split("```").next()).expect("an example");
+    let output = why_last_read(preset);
+    let cures = output.lines().find(|line| line.starts_with("What would have prevented")).expect("cures");
+    assert!(cures.contains("synchronous_commit = remote_apply") && !output.contains("acks"), "{output}");
 }
 
 #[test]

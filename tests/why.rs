@@ -4,6 +4,8 @@
 mod prevention;
 #[path = "why/replay.rs"]
 mod replay;
+#[path = "why/sql.rs"]
+mod sql;
 #[path = "why/support.rs"]
 mod support;
 #[path = "why/writes.rs"]

@@ -30,7 +30,7 @@ pub struct MissingWriteTrace {
     pub in_flight: Vec<(MessageId, SimTime, Option<DeliveryObstacle>)>,
     /// The copies that were dropped.
     pub dropped: Vec<(DropReason, SimTime)>,
-    /// The copy has arrived, and the replica shows it only after this write.
+    /// The copy has arrived, and the replica shows it only after this: a write, or applying it.
     pub waits_for: Option<String>,
     /// The replica's present value wins over it.
     pub is_overridden: bool,
@@ -73,9 +73,15 @@ fn trace_write(
     use DeliveryObstacle::{Dropped, Held, Retried};
     let record = ledger.record(key, write);
     let version = record.map(|record| &*record.version).or_else(|| ledger.initial_version(key))?;
+    // A SQL standby may have the write in its log, and its messages are labelled with their newest write only.
+    let is_received = simulation.hiding(version).any(|other| other == node);
+    let in_batch = |id: MessageId| {
+        simulation.settings().sql().is_some()
+            && simulation.carriers(version).any(|it| it.id == id && it.body.carries_write(version))
+    };
     let mut in_flight: Vec<(MessageId, SimTime, Option<DeliveryObstacle>)> = simulation
         .messages()
-        .filter(|message| message.to == node && message.carries == Some(write))
+        .filter(|it| it.to == node && !is_received && (it.carries == Some(write) || in_batch(it.id)))
         .map(|message| {
             let partition = simulation.first_partition(message.from, message.to);
             let obstacle = match message.blocked_by {
@@ -94,8 +100,10 @@ fn trace_write(
         let value = ledger.find(*first).map(|record| record.version.value.to_string());
         Some(value.map_or_else(|| first.to_string(), |value| format!("{value} ({first})")))
     });
-    let dropped =
-        record.into_iter().flat_map(|record| &record.dropped_copies).filter(|(to, _, _)| *to == node);
+    let waits_for =
+        waits_for.or_else(|| is_received.then(|| format!("{} to apply it", simulation.names().node(node))));
+    let dropped = record.into_iter().flat_map(|record| &record.dropped_copies);
+    let dropped = dropped.filter(|(to, _, _)| *to == node && !is_received);
     Some(MissingWriteTrace {
         write,
         value: version.value.to_string(),

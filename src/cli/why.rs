@@ -149,12 +149,20 @@ fn to_json(what: &str, timeline: &Timeline, findings: &DiagnosisResult, sentence
         RepairPlan::Nothing => json!({"hands": null}),
     });
     let tried = findings.tried.iter().map(|TestedChange { change, result }| {
-        let (result, failed) = match result {
-            ChangeResult::Prevented(cost) => ("prevented", Some(cost.failed)),
+        let (result, cost) = match result {
+            ChangeResult::Prevented(cost) => ("prevented", Some(cost)),
             ChangeResult::Refused => ("refused", None),
             ChangeResult::Same => ("same", None),
         };
-        json!({"set": change.set, "words": change.description, "came": result, "failed": failed})
+        let failed = cost.map(|cost| cost.failed);
+        let mut line =
+            json!({"set": change.set, "words": change.description, "came": result, "failed": failed});
+        if let Some(cost) = cost.filter(|_| timeline.simulation().settings().sql().is_some()) {
+            line["slowest_write_ns"] = json!(cost.slowest_write.map(|took| took.0));
+            line["slowest_read_ns"] = json!(cost.slowest_read.map(|took| took.0));
+            line["more_reads_at_primary"] = cost.reads_at_primary.into();
+        }
+        line
     });
     json!({
         "schema": "laggard-why/1", "about": what, "at_ns": timeline.position().at.0, "sentences": sentences,

@@ -12,7 +12,9 @@
 //! Work is counted in steps of the simulation, never in time, so the answer is the same on every machine. It is done in
 //! slices, so nobody has to wait for it.
 
+mod admin_options;
 mod change_options;
+mod operation_costs;
 mod prevention;
 mod repair_attempt;
 mod repair_options;
@@ -29,8 +31,9 @@ use crate::{
 };
 
 use super::{Timeline, freshness::find_conflicts};
+pub use crate::sentences::ChangeCost;
+pub use prevention::ChangeResult;
 use prevention::ChangedReplay;
-pub use prevention::{ChangeCost, ChangeResult};
 pub use repair_attempt::{BlindOverwrite, DiagnosisSubject};
 use repair_attempt::{MissingWrites, RepairAttempt, RepairGoal, SimulationFork};
 pub use repair_options::effect;

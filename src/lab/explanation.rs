@@ -9,7 +9,7 @@ use crate::{
     scenario::PresetChange,
     sentences::{
         FRESH_READ, PreventionEffect, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
-        missing_write_text, prevention_lines, read_text, repair_text,
+        missing_write_text, prevention_lines, read_text, repair_text, standby_lines,
     },
     sim::{EventKind, Fact, MessageView},
 };
@@ -60,7 +60,7 @@ impl Narrator<'_> {
             RepairPlan::Nothing => repair_text(None, &names),
         }));
         let effect = |tried: &TestedChange| match tried.result {
-            ChangeResult::Prevented(cost) => PreventionEffect::Prevented { failed: cost.failed },
+            ChangeResult::Prevented(cost) => PreventionEffect::Prevented(cost),
             ChangeResult::Refused if findings.conflict_with.is_some() => PreventionEffect::RefusedOneOfTwo,
             ChangeResult::Refused => PreventionEffect::Refused,
             ChangeResult::Same => PreventionEffect::Nothing,
@@ -116,7 +116,11 @@ impl Narrator<'_> {
                 ReplicaFinding::Stale { versions: staleness.versions, time: now.since(staleness.since) };
             let missing = story.traces.iter().map(|trace| missing_write_text(node, trace, now, &names));
             let findings = std::iter::once(finding).chain(story.lost_disk.map(ReplicaFinding::LostDisk));
-            return findings.map(|finding| finding.text((node, story.key), &names)).chain(missing).collect();
+            let standby = simulation
+                .sql_view(node)
+                .map(|view| standby_lines(node, &view, simulation.newest_primary(), &names));
+            let findings = findings.map(|finding| finding.text((node, story.key), &names));
+            return findings.chain(missing).chain(standby.into_iter().flatten()).collect();
         } else if let Some(status) = story.lost_disk {
             findings.push(ReplicaFinding::LostDisk(status));
         } else {

@@ -1,5 +1,5 @@
 //! A SQL primary and its read replicas: PostgreSQL's streaming replication, with or without Patroni, and MariaDB's
-//! binary log. `docs/read-replicas.md` lists the measured rules; comments cite them as "PostgreSQL 17" or "P4".
+//! binary log. Comments cite measured rules as "PostgreSQL 17" or "P4"; `tests/sql` has a test under each number.
 //!
 //! ```text
 //! a write ─► primary: log ── Entries ──► standby: received ─► stored ─► applied ─► a read

@@ -9,7 +9,7 @@ use crate::{
     sim::{DisplayNames, DropReason},
 };
 
-use super::partitions::partition_name;
+use super::{partitions::partition_name, sql::order_text};
 
 /// How a replica and a key stand.
 #[derive(Debug)]
@@ -147,18 +147,44 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
         Command::Repair(None) => "repair each replica".into(),
         Command::Message { fault: MessageFault::Deliver, .. } => "deliver the message that you hold".into(),
         Command::SetLink { .. } => "let no link lose anything".into(),
+        Command::Admin(node, order) => order_text(names.node(*node), *order, names).0,
         other => other.name().to_owned(),
     };
     commands.iter().map(text).collect::<Vec<_>>().join(", ")
 }
 
+/// The price of a change of the preset. Only SQL databases have more than `failed`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct ChangeCost {
+    /// Additional operations that would have failed.
+    pub failed: u64,
+    /// The time of the slowest write, if it is longer than without the change.
+    pub slowest_write: Option<SimDuration>,
+    /// The same for reads.
+    pub slowest_read: Option<SimDuration>,
+    /// Additional reads that the primary would have answered.
+    pub reads_at_primary: u64,
+}
+
+impl ChangeCost {
+    /// In brackets after the change; empty if it costs nothing.
+    fn text(self) -> String {
+        let count = |count: u64, noun| (count > 0).then(|| pluralize(count, noun));
+        let parts = [
+            count(self.failed, "more operation").map(|operations| format!("{operations} would have failed")),
+            self.slowest_write.map(|took| format!("a write takes up to {took}")),
+            self.slowest_read.map(|took| format!("a read takes up to {took}")),
+            count(self.reads_at_primary, "more read").map(|reads| format!("the primary answers {reads}")),
+        ];
+        let parts: Vec<String> = parts.into_iter().flatten().collect();
+        if parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) }
+    }
+}
+
 /// What one change of the preset would have done.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PreventionEffect {
-    /// This many more operations would have failed.
-    Prevented {
-        failed: u64,
-    },
+    Prevented(ChangeCost),
     /// Only because the operation itself would have failed.
     Refused,
     /// Only because one of two writes in conflict would have failed.
@@ -171,16 +197,14 @@ pub fn prevention_lines(tried: &[(&str, PreventionEffect)]) -> Vec<String> {
     let line = |opening: &str, belongs: fn(PreventionEffect) -> bool| {
         let texts =
             tried.iter().filter(|(_, effect)| belongs(*effect)).map(|(change, effect)| match effect {
-                PreventionEffect::Prevented { failed } if *failed > 0 => {
-                    format!("{change} ({} would have failed)", pluralize(*failed, "more operation"))
-                }
+                PreventionEffect::Prevented(cost) => format!("{change}{}", cost.text()),
                 _ => (*change).to_owned(),
             });
         let texts: Vec<String> = texts.collect();
         (!texts.is_empty()).then(|| format!("{opening}: {}.", texts.join("; ")))
     };
     let lines = [
-        line("What would have prevented it", |effect| matches!(effect, PreventionEffect::Prevented { .. })),
+        line("What would have prevented it", |effect| matches!(effect, PreventionEffect::Prevented(_))),
         line("These would only have made the operation itself fail", |effect| {
             effect == PreventionEffect::Refused
         }),

@@ -4,10 +4,11 @@ use crate::{
     base::{NodeId, WriteId},
     check::pluralize,
     protocol::sql::{
-        DemotionCause, ReplicationFault, ServerPool, SqlError, SqlEvent,
+        ApplyState, DemotionCause, ProcessState, ReceiverState, ReplicationFault, ServerPool, SqlError,
+        SqlEvent, SqlRole,
         policy::{AdminOrder, AdminTask as Task, SqlDialect},
     },
-    sim::DisplayNames,
+    sim::{DisplayNames, MonitoredLag, SqlServerView},
 };
 
 /// The database of this run; `None` under another protocol.
@@ -25,7 +26,7 @@ pub(super) fn sql_event_text(
     let name = |node: NodeId| names.node(node);
     let is_postgres = sql_dialect(names) != Some(SqlDialect::Mariadb);
     match event {
-        SqlEvent::Ordered(order) => order_text(node, order, names),
+        SqlEvent::Ordered(order) => order_text(node, order, names).1,
         SqlEvent::Promoted { timeline } if is_postgres => {
             format!("{node} became primary, on timeline {timeline}")
         }
@@ -106,7 +107,7 @@ fn pool_text(pool: ServerPool) -> &'static str {
 fn demotion_text(cause: DemotionCause) -> &'static str {
     match cause {
         DemotionCause::EtcdUnreachable => "it cannot renew the lock",
-        DemotionCause::LockTaken => "another member holds the lock",
+        DemotionCause::LockTaken => "another member has taken the lock",
         DemotionCause::Switchover => "a switchover",
     }
 }
@@ -126,32 +127,78 @@ pub fn fault_text(fault: ReplicationFault, names: &DisplayNames) -> String {
     }
 }
 
-fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) -> String {
+/// An order as advice, and as the past action of the user.
+pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) -> (String, String) {
     let primary = order.primary.map_or("", |primary| names.node(primary));
-    let action = match order.task {
-        Task::Follow => format!("told {node} to follow {primary}"),
-        Task::Rewind => format!("runs pg_rewind on {node} against {primary}"),
-        Task::Copy => format!("makes {node} a new copy of {primary}"),
-        Task::MoveAddress => format!("moves the primary's address to {node}"),
-        Task::Cancel => format!("cancelled the waiting commits on {node}"),
-        Task::Terminate => format!("ended the sessions of the waiting commits on {node}"),
-        Task::LongQuery => format!("began a query of {} on {node}", order.duration.unwrap_or_default()),
-        Task::Vacuum => format!("ran VACUUM on {node}"),
-        Task::VacuumTruncate => format!("ran VACUUM on {node}, which shortened the table"),
-        Task::PauseApply => format!("told {node} to stop applying its log"),
-        Task::ResumeApply => format!("told {node} to apply its log again"),
-        Task::PauseReceive => format!("told {node} to stop receiving"),
-        Task::ResumeReceive => format!("told {node} to connect again"),
-        Task::PurgeLogs => format!("purged the binary logs of {node}"),
-        Task::StopDatabase => format!("stops the database on {node}"),
-        Task::KillDatabase => format!("killed the database on {node}"),
-        Task::StartDatabase => format!("starts the database on {node}"),
-        Task::KillPatroni => format!("killed Patroni on {node}"),
-        Task::StartPatroni => format!("starts Patroni on {node}"),
-        Task::CutEtcd => format!("cut {node} off from etcd"),
-        Task::HealEtcd => format!("let {node} reach etcd again"),
+    let (tell, run, start) = (("tell", "told"), ("run", "ran"), ("start", "started"));
+    let (kill, stop) = (("kill", "killed"), ("stop", "began to stop"));
+    let ((advice, past), object) = match order.task {
+        Task::Follow => (tell, format!("{node} to follow {primary}")),
+        Task::Rewind => (("run", "started"), format!("pg_rewind on {node} against {primary}")),
+        Task::Copy => (("make", "began to make"), format!("{node} a new copy of {primary}")),
+        Task::MoveAddress => (("move", "moved"), format!("the primary's address to {node}")),
+        Task::Cancel => (("cancel", "cancelled"), format!("the waiting commits on {node}")),
+        Task::Terminate => (("end", "ended"), format!("the sessions of the waiting commits on {node}")),
+        Task::LongQuery => (start, format!("a query of {} on {node}", order.duration.unwrap_or_default())),
+        Task::Vacuum => (run, format!("VACUUM on {node}")),
+        Task::VacuumTruncate => (run, format!("a VACUUM that shortens the table on {node}")),
+        Task::PauseApply => (tell, format!("{node} to stop applying its log")),
+        Task::ResumeApply => (tell, format!("{node} to apply its log again")),
+        Task::PauseReceive => (tell, format!("{node} to stop receiving")),
+        Task::ResumeReceive => (tell, format!("{node} to connect again")),
+        Task::PurgeLogs => (("purge", "purged"), format!("the binary logs of {node}")),
+        Task::StopDatabase => (stop, format!("the database on {node}")),
+        Task::KillDatabase => (kill, format!("the database on {node}")),
+        Task::StartDatabase => (("start", "tried to start"), format!("the database on {node}")),
+        Task::KillPatroni => (kill, format!("Patroni on {node}")),
+        Task::StartPatroni => (start, format!("Patroni on {node}")),
+        Task::CutEtcd => (("cut", "cut"), format!("{node} off from etcd")),
+        Task::HealEtcd => (("let", "let"), format!("{node} reach etcd again")),
     };
-    format!("the user {action}")
+    (format!("{advice} {object}"), format!("the user {past} {object}"))
+}
+
+/// What keeps a stale standby behind, and what its monitoring says. `newest` is the running primary that was promoted
+/// last.
+pub fn standby_lines(
+    node: NodeId,
+    view: &SqlServerView,
+    newest: Option<NodeId>,
+    names: &DisplayNames,
+) -> Vec<String> {
+    let (own, name) = (names.node(node), |node| names.node(node));
+    let source = match (view.role, view.follows, newest) {
+        (SqlRole::Primary, _, Some(newest)) if newest != node => Some(format!(
+            "{own} is still configured as a primary, but {} was promoted after it.",
+            name(newest)
+        )),
+        (SqlRole::Standby, None, _) => Some(format!("{own} follows no primary.")),
+        (SqlRole::Standby, Some(old), Some(newest)) if old != newest => {
+            Some(format!("{own} follows {}, but the newest primary is {}.", name(old), name(newest)))
+        }
+        _ => None,
+    };
+    let obstacle = match (view.fault, view.apply, view.receiver) {
+        (Some(fault), ..) => Some(format!("{own} {}.", fault_text(fault, names))),
+        (_, ApplyState::Paused, _) => Some(format!("The user has told {own} to stop applying its log.")),
+        (_, ApplyState::BlockedByQuery, _) => {
+            Some(format!("A long query keeps {own} from applying its log."))
+        }
+        (.., ReceiverState::Paused) => Some(format!("The user has told {own} to stop receiving.")),
+        _ => None,
+    };
+    let is_running = view.process == ProcessState::Running;
+    let monitoring = view.monitored_lag.filter(|_| is_running).map(|lag| match (sql_dialect(names), lag) {
+        (Some(SqlDialect::Mariadb), MonitoredLag::Of(lag)) => {
+            format!("Seconds_Behind_Master: {}", lag.as_secs_f64())
+        }
+        (Some(SqlDialect::Mariadb), _) => "Seconds_Behind_Master: NULL".to_owned(),
+        (_, MonitoredLag::Of(lag)) => format!("a replay_lag of {lag}"),
+        (_, MonitoredLag::Idle) => "no replay_lag, as for a standby that is current".to_owned(),
+        (_, MonitoredLag::Unknown) => format!("no row for {own} in pg_stat_replication"),
+    });
+    let monitoring = monitoring.map(|text| format!("Operators see {text}."));
+    [source, obstacle, monitoring].into_iter().flatten().collect()
 }
 
 /// The label of an error, its reason with the real code, and advice for a client over HTTP.

@@ -11,7 +11,7 @@ use crate::{
 
 #[derive(Debug, Clone)]
 pub(crate) struct NetworkMessage {
-    pub(super) id: MessageId,
+    pub(crate) id: MessageId,
     pub(crate) from: NodeId,
     pub(crate) to: NodeId,
     pub(super) sent: SimTime,

@@ -26,6 +26,9 @@ const SECTIONS: &[&str] = &[
     "MultiRegionConfig",
     "StalenessBound",
     "Chain",
+    "PostgresConfig",
+    "PatroniConfig",
+    "MariadbConfig",
     "GossipConfig",
     "HintRules",
     "Heartbeats",
@@ -54,6 +57,7 @@ const SECTIONS: &[&str] = &[
     "PartitionConfig",
     "SkewStep",
     "PromotionConfig",
+    "AdminStep",
     "MessageStep",
     "CompareStep",
     "SettingsStep",
@@ -147,6 +151,15 @@ fn reference() -> String {
 #[test]
 fn the_reference_of_presets_is_that_of_the_schema() {
     check_part("docs/presets.md", "reference", &reference());
+}
+
+#[test]
+fn the_tasks_of_an_administrator_are_those_of_the_schema() {
+    let mut table = String::from("| `do` | |\n|-|-|\n");
+    for task in schema()["$defs"]["AdminTask"]["oneOf"].as_array().expect("tasks") {
+        let _ = writeln!(table, "| `{}` | {} |", one_line(&task["const"]), one_line(&task["description"]));
+    }
+    check_part("docs/read-replicas.md", "tasks", &table);
 }
 
 #[test]

@@ -100,6 +100,7 @@
 //! replication  a primary and its replicas: offsets, logs, majorities, settling, convergence
 //! regions      one table in several regions: converging, and what each level of a read promises
 //! chain        chain replication: linearizable whatever dies, and nothing acknowledged is lost
+//! sql          PostgreSQL, Patroni and MariaDB: converging, settling, losses, and what each cure promises
 //! verdicts     live verdicts on models, k and fates, against naive readings of the same run
 //! instants     operations that touch at one instant, against a search through all their orders
 //! revisions    CouchDB's winners and conflicts, against trees of revisions that are spelled out
@@ -141,6 +142,7 @@ mod saved;
 mod scenarios;
 mod schedule;
 mod sessions;
+mod sql;
 mod unchanged;
 mod verdicts;
 mod zones;

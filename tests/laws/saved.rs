@@ -96,6 +96,7 @@ fn has_a_key(command: &Command, timeline: &Timeline) -> bool {
         Command::Set(SettingChange::WriteLevel(_)) => !gossips,
         Command::Set(SettingChange::Timeout(timeout)) => *timeout > SimDuration::ZERO,
         Command::Set(_)
+        | Command::Admin(..)
         | Command::AddKey(_)
         | Command::Partition { .. }
         | Command::Heal(_)

@@ -12,7 +12,12 @@ use laggard::{
 
 use crate::support::{preventions, result_of, run_with, runs};
 
-const FREE: ChangeResult = ChangeResult::Prevented(ChangeCost { failed: 0 });
+const FREE: ChangeResult = ChangeResult::Prevented(ChangeCost {
+    failed: 0,
+    slowest_write: None,
+    slowest_read: None,
+    reads_at_primary: 0,
+});
 
 fn about_first(kind: AnomalyKind, line: &mut Timeline) -> DiagnosisResult {
     let anomaly = line.ledger().anomalies().iter().find(|anomaly| anomaly.kind == kind).cloned();

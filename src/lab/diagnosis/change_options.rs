@@ -5,10 +5,10 @@ use std::collections::VecDeque;
 
 use super::target::{PreventionTarget, TargetKind};
 use crate::{
-    action::{ClientChange, Command, NodeFault, SessionGuarantee},
+    action::{ClientChange, Command, NodeFault, RoutingPolicy, SessionGuarantee},
     base::NodeId,
     check::AnomalyKind,
-    lab::Timeline,
+    lab::{LoggedCommand, Timeline},
     protocol::primary::{PromotionCause, ReplicationEvent},
     scenario::{PresetChange, ReplicaSpec},
     sentences::guarantee_text,
@@ -39,6 +39,9 @@ pub(super) fn change_candidates(target: &PreventionTarget, timeline: &Timeline) 
     if scenario.settings.primary().is_some_and(|policy| policy.regions.is_none()) {
         changes.extend(excluded_successors(target, timeline));
         changes.extend(better_promotions(target, timeline));
+    } else if scenario.settings.sql().is_some() {
+        changes.extend(better_promotions(target, timeline));
+        changes.extend(sticky_route(target));
     }
     changes.extend(missing_guarantee(target));
     let mut distinct = VecDeque::new();
@@ -56,6 +59,20 @@ fn conditional_writes(target: &PreventionTarget) -> Option<PresetChange> {
     let description = format!("`if_version: last` on the writes of {client}");
     let change = PresetChange::new(format!("if_version.{client}=last"), description);
     target.scenario.settings.protocol.has_conditional_writes().then_some(change)
+}
+
+/// One standby for a client whose reads the balancer spreads, unless a command sets its route.
+fn sticky_route(target: &PreventionTarget) -> Option<PresetChange> {
+    let client = target.scenario.client(target.client?)?;
+    let is_spread = matches!(client.policy.route, RoutingPolicy::RoundRobin | RoutingPolicy::Random);
+    let sets_route = |logged: &LoggedCommand| matches!(&logged.command, Command::SetClient { client, change } if Some(*client) == target.client && change.route.is_some());
+    let (name, follower) = (&client.name, target.scenario.settings.sql()?.follower_name());
+    (is_spread && !target.log().any(sets_route)).then(|| {
+        PresetChange::new(
+            format!("clients.{name}.route=sticky"),
+            format!("always the same {follower} for {name}"),
+        )
+    })
 }
 
 /// A priority of 0 for each replica that monitors or members chose as the primary.

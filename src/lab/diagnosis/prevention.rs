@@ -3,7 +3,10 @@
 
 use std::{sync::Arc, task::Poll};
 
-use super::target::{PreventionTarget, TIME_LIMIT, TargetKind};
+use super::{
+    operation_costs::OperationCosts,
+    target::{PreventionTarget, TIME_LIMIT, TargetKind},
+};
 use crate::{
     action::Command,
     base::{OperationId, SimTime},
@@ -15,17 +18,12 @@ use crate::{
         freshness::find_conflicts,
     },
     scenario::PresetChange,
+    sentences::ChangeCost,
     sim::OperationOutcome,
 };
 
 /// The steps of one replay.
 const MAX_STEPS: u64 = 200_000;
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ChangeCost {
-    /// Additional operations that would have failed.
-    pub failed: u64,
-}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChangeResult {
@@ -153,7 +151,9 @@ impl ChangedReplay {
         };
         let tally = self.replay.run.ledger().tally;
         let failed = (tally.refused + tally.timed_out).saturating_sub(target.failed);
-        Some(if happens { ChangeResult::Same } else { ChangeResult::Prevented(ChangeCost { failed }) })
+        let costs = OperationCosts::of(&self.replay.run).zip(target.costs);
+        let cost = ChangeCost { failed, ..costs.map(|(now, before)| now.beyond(before)).unwrap_or_default() };
+        Some(if happens { ChangeResult::Same } else { ChangeResult::Prevented(cost) })
     }
 
     /// `None` if the anomaly may be among the forgotten ones.

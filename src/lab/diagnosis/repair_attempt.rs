@@ -8,6 +8,7 @@ use crate::{
     base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimDuration, SimTime, WriteId},
     check::{Anomaly, AnomalyKind, Ledger},
     lab::{Timeline, freshness::conflicts_in},
+    net::LatencyDistribution,
     sim::{EventKind, Fact, Simulation},
 };
 
@@ -196,7 +197,7 @@ impl RepairAttempt {
         }
         let began = copy.simulation.position().at;
         let rounds = longest_round(&copy.simulation).0.saturating_mul(TIME_LIMIT.1);
-        let until = began + TIME_LIMIT.0.max(SimDuration(rounds));
+        let until = began + TIME_LIMIT.0.max(SimDuration(rounds)).max(longest_catch_up(&copy.simulation));
         Some(Self { copy, commands, began, until, steps: 0 })
     }
 
@@ -231,4 +232,12 @@ fn longest_round(simulation: &Simulation) -> SimDuration {
     let gossip = settings.anti_entropy.map(|gossip| gossip.every);
     let hints = settings.protocol.hints().map(|hints| hints.replay_every);
     [gossip, hints, settings.protocol.retransmit()].into_iter().flatten().max().unwrap_or(SimDuration::ZERO)
+}
+
+/// A SQL standby may need minutes to connect anew, and any time to apply its log.
+fn longest_catch_up(simulation: &Simulation) -> SimDuration {
+    let Some(policy) = simulation.settings().sql() else { return SimDuration::ZERO };
+    let apply = policy.apply.iter().map(LatencyDistribution::tail_latency).max().unwrap_or_default();
+    let connect = simulation.settings().protocol.reaction_time().0.saturating_mul(3);
+    SimDuration(connect.saturating_add(apply.0).saturating_add(policy.postgres.max_standby_delay.0))
 }

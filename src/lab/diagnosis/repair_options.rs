@@ -2,7 +2,10 @@
 
 use std::collections::VecDeque;
 
-use super::repair_attempt::{RepairGoal, SimulationFork};
+use super::{
+    admin_options::admin_candidates,
+    repair_attempt::{RepairGoal, SimulationFork},
+};
 use crate::{
     action::{Command, HealTarget, MessageFault, NodeStatus, PromotionMethod},
     base::{MessageId, NodeId, Probability},
@@ -60,6 +63,14 @@ pub(super) fn repair_candidates(simulation: &Simulation, goal: &RepairGoal) -> V
         let all = parts.concat();
         if !candidates.contains(&all) {
             candidates.push(all);
+        }
+    }
+    let orders = admin_candidates(simulation, goal.node());
+    for first in [Vec::new(), [heal, recover].concat()] {
+        for all in orders.iter().map(|orders| [&first[..], orders].concat()) {
+            if !candidates.contains(&all) {
+                candidates.push(all);
+            }
         }
     }
     candidates.into()

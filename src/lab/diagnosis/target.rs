@@ -2,7 +2,10 @@
 
 use std::sync::Arc;
 
-use super::repair_attempt::{DiagnosisSubject, SimulationFork};
+use super::{
+    operation_costs::OperationCosts,
+    repair_attempt::{DiagnosisSubject, SimulationFork},
+};
 use crate::{
     action::{ClientOperation, Command, KeyOperation},
     base::{ClientId, KeyId, NodeId, OperationId, RunPosition, Seed, SimDuration, WriteId},
@@ -45,6 +48,7 @@ pub(super) struct PreventionTarget {
     pub(super) commands: Vec<TimedCommand>,
     /// The operations that had failed by the present moment.
     pub(super) failed: u64,
+    pub(super) costs: Option<OperationCosts>,
     pub(super) scenario: Arc<Scenario>,
     pub(super) seed: Seed,
 }
@@ -112,7 +116,8 @@ impl PreventionTarget {
         let tally = timeline.ledger().tally;
         let (failed, seed) = (tally.refused + tally.timed_out, timeline.seed());
         let scenario = Arc::clone(timeline.simulation().scenario());
-        Self { kind, operations, at, client: None, key, write: None, commands, failed, scenario, seed }
+        let costs = OperationCosts::of(timeline);
+        Self { kind, operations, at, client: None, key, write: None, commands, failed, costs, scenario, seed }
     }
 
     /// The target is a read that would be stale now.

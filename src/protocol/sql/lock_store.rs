@@ -15,7 +15,7 @@ pub struct LockStore {
     pub(super) leader_position: SqlPosition,
     /// By node: when the member's own key runs out.
     pub(super) member_keys: Vec<SimTime>,
-    /// In a synchronous mode only these may take the lock: the last leader, then its synchronous standbys.
+    /// The last leader, then its synchronous standbys. In a synchronous mode only these may take the lock.
     pub(super) synchronous: Vec<NodeId>,
     /// An administrator wants this member to lead.
     pub(super) candidate: Option<NodeId>,

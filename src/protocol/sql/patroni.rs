@@ -107,7 +107,9 @@ impl SqlServer {
             Some(leader) if leader != me => self.follow_leader(leader, &rules, ctx),
             _ if self.upstream.needs.is_some() => self.release_lock(ctx),
             Some(_) => self.lead(&rules, ctx),
-            None if self.takes_writes() => self.lead(&rules, ctx),
+            None if self.takes_writes() && ctx.inputs.etcd.synchronous.first() == Some(&me) => {
+                self.lead(&rules, ctx)
+            }
             None => self.compete(&rules, ctx),
         }
     }
@@ -222,13 +224,17 @@ impl SqlServer {
         ctx.inputs.etcd.synchronous = [ctx.me].into_iter().chain(standbys).collect();
     }
 
-    /// P4, P5, P14, P15.
-    fn follow_leader(&mut self, leader: NodeId, rules: &PatroniRules, ctx: &mut SqlContext) {
-        (self.patroni.holds_lock, self.patroni.poll) = (false, None);
+    fn stop_deposed_primary(&mut self, ctx: &mut SqlContext) {
         if self.role != SqlRole::Standby && self.is_running() {
             ctx.emit(SqlEvent::Demoted(DemotionCause::LockTaken));
             self.stop_now(ctx);
         }
+    }
+
+    /// P4, P5, P14, P15.
+    fn follow_leader(&mut self, leader: NodeId, rules: &PatroniRules, ctx: &mut SqlContext) {
+        (self.patroni.holds_lock, self.patroni.poll) = (false, None);
+        self.stop_deposed_primary(ctx);
         if matches!(self.process, ProcessState::Stopping(_)) {
             return;
         }
@@ -247,6 +253,9 @@ impl SqlServer {
     /// The lock is free (P10, P11).
     fn compete(&mut self, rules: &PatroniRules, ctx: &mut SqlContext) {
         self.patroni.holds_lock = false;
+        if self.role == SqlRole::Primary {
+            self.stop_deposed_primary(ctx);
+        }
         if self.is_down() {
             self.demote(ctx);
             self.restart_database(ctx);

@@ -95,6 +95,13 @@ impl Simulation {
         self.node_ids().map_while(|node| Some((node, self.sql_server(node)?)))
     }
 
+    /// The SQL primary that was promoted last of all, if it runs.
+    pub fn newest_primary(&self) -> Option<NodeId> {
+        let primaries = self.sql_servers().filter(|(_, server)| server.role == SqlRole::Primary);
+        let (node, server) = primaries.max_by_key(|(_, server)| server.promoted_at())?;
+        (self.is_up(node) && server.is_running()).then_some(node)
+    }
+
     /// Why `node` cannot carry out this order now.
     pub(crate) fn order_error(&self, node: NodeId, order: AdminOrder) -> Option<&'static str> {
         self.sql_server(node)?.order_error(node, order, &self.etcd().unreachable_from)

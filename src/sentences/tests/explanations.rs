@@ -73,8 +73,8 @@ pub(super) fn repairs() -> Vec<String> {
         FRESH_READ.into(),
     ];
     let effects = [
-        ("reads and writes at QUORUM", PreventionEffect::Prevented { failed: 0 }),
-        ("writes at ALL", PreventionEffect::Prevented { failed: 1 }),
+        ("reads and writes at QUORUM", PreventionEffect::Prevented(ChangeCost::default())),
+        ("writes at ALL", PreventionEffect::Prevented(ChangeCost { failed: 1, ..ChangeCost::default() })),
         ("no partition", PreventionEffect::Refused),
         ("reads at ALL", PreventionEffect::RefusedOneOfTwo),
         ("a right clock", PreventionEffect::Nothing),

@@ -63,6 +63,7 @@ pub(crate) fn command_kind(command: &Command) -> usize {
         Command::Join(_) | Command::Leave(_) => {
             unreachable!("see `joining` and `saved`: who is there depends on the run")
         }
+        Command::Admin(..) => unreachable!("only SQL servers take orders: see `sql`"),
         Command::Promote(..) => unreachable!("only a replica set has a primary: see `replication`"),
     }
 }
@@ -272,6 +273,7 @@ fn any_setting(dice: &mut Dice<'_>, scenario: &Scenario) -> SettingChange {
         SettingChange::MinReplicas(_) | SettingChange::MaxLag(_) => {
             unreachable!("only a replica set has a primary: see `replication`")
         }
+        SettingChange::Apply { .. } | SettingChange::StandbyNames(_) => unreachable!("see `sql`"),
     };
     assert_eq!(kind, generated, "every setting is generated");
     setting

@@ -1,0 +1,120 @@
+//! Explanations under PostgreSQL and MariaDB: the cures in the words of the database, their prices, and the orders that repair.
+
+use laggard::{
+    action::{AdminTask, Command},
+    base::{KeyId, NodeId, SimDuration},
+    check::{AnomalyKind, explain},
+    lab::{
+        Timeline,
+        diagnosis::{ChangeCost, ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
+    },
+};
+
+use crate::support::{preventions, result_of, run_with, runs};
+
+fn saved_profile(system: &str) -> String {
+    format!(
+        "
+title: Saved, and the next page shows the old profile
+system: {system}
+cluster: {{replicas: [db1, db2], replication: {{{system}: {{apply: 400ms}}}}}}
+network: {{latency: 1ms}}
+clients: [{{name: web, route: round_robin}}]
+data: {{profile: old}}
+script:
+  - write: {{key: profile, value: new}}
+  - {{read: {{key: profile}}, after: 120ms}}
+"
+    )
+}
+
+fn about_last_anomaly(kind: AnomalyKind, line: &mut Timeline) -> DiagnosisResult {
+    let anomaly =
+        line.ledger().anomalies().iter().rev().find(|it| it.kind == kind).cloned().expect("an anomaly");
+    line.seek(anomaly.at);
+    Diagnosis::new(line, &DiagnosisSubject::Anomaly(anomaly)).finish()
+}
+
+fn cost_of(findings: &DiagnosisResult, setting: &str) -> ChangeCost {
+    let Some(ChangeResult::Prevented(cost)) = result_of(findings, setting) else {
+        panic!("{setting}: {findings:?}")
+    };
+    cost
+}
+
+#[test]
+fn each_cure_of_the_saved_profile_has_its_own_price() {
+    let about = |took: Option<SimDuration>, millis| {
+        took.is_some_and(|it| (millis..millis + 5).contains(&(it.0 / 1_000_000)))
+    };
+    for system in ["postgres", "mariadb"] {
+        for mut line in runs(&saved_profile(system)).take(3) {
+            let findings = about_last_anomaly(AnomalyKind::StaleRead, &mut line);
+            let only_load = ChangeCost { reads_at_primary: 1, ..ChangeCost::default() };
+            assert_eq!(cost_of(&findings, "reads_from=primary"), only_load);
+            assert_eq!(cost_of(&findings, "primary_after_write=2s"), only_load);
+            let token = cost_of(&findings, "wait_for_own_write=true");
+            assert!(about(token.slowest_read, 280) && token.slowest_write.is_none(), "{token:?}");
+            assert_eq!(result_of(&findings, "max_lag=1s"), Some(ChangeResult::Same));
+            if system == "postgres" {
+                assert!(about(cost_of(&findings, "synchronous_commit=remote_apply").slowest_write, 400));
+            } else {
+                assert_eq!(result_of(&findings, "semi_sync=after_sync"), Some(ChangeResult::Same));
+            }
+            for change in preventions(&findings) {
+                assert_eq!(run_with(&line, change).ledger().tally.stale_reads, 0, "{change:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_received_write_waits_to_be_applied_and_is_not_on_its_way() {
+    let mut line = runs(&saved_profile("postgres")).next().expect("a run");
+    about_last_anomaly(AnomalyKind::StaleRead, &mut line);
+    let trace = explain(NodeId(1), KeyId(0), line.simulation(), line.ledger()).traces.remove(0);
+    assert!(trace.in_flight.is_empty() && trace.waits_for.is_some(), "{trace:?}");
+}
+
+#[test]
+fn one_standby_for_each_user_keeps_a_price_from_going_back() {
+    let preset = "
+title: Back and forth
+system: postgres
+cluster: {replicas: [db1, db2, db3], replication: {postgres: {apply_at: {db3: 3s}}}}
+network: {latency: 1ms}
+clients: [{name: shop}, {name: ann, route: round_robin}]
+data: {price: 10}
+script:
+  - write: {by: shop, key: price, value: 12}
+  - {read: {by: ann, key: price}, after: 100ms}
+  - read: {by: ann, key: price}
+";
+    let mut line = runs(preset).next().expect("a run");
+    let kind = AnomalyKind::Broken(laggard::action::SessionGuarantee::MonotonicReads);
+    assert_eq!(cost_of(&about_last_anomaly(kind, &mut line), "route=sticky"), ChangeCost::default());
+}
+
+#[test]
+fn the_mildest_order_that_helps_a_standby_is_found() {
+    let cases = [
+        ("", "{promote: db2}, {pause: 1s}", AdminTask::Follow),
+        ("", "{promote: db2}, {pause: 1s}, {write: {at: db1, key: y, value: 1}}", AdminTask::Rewind),
+        ("", "{admin: {at: db3, do: pause_apply}}", AdminTask::ResumeApply),
+        ("mariadb", "{write: {at: db3, key: y, value: 1}}, {write: {key: y, value: 2}}", AdminTask::Copy),
+    ];
+    for (system, steps, task) in cases {
+        let preset = format!(
+            "{{title: T, system: {}, network: {{latency: 1ms}}, cluster: {{replicas: [db1, db2, db3]}}, data: {{x: 0}},
+              clients: [{{name: web, route: random}}], script: [{steps}, {{write: {{key: x, value: 1}}}}, {{pause: 1s}}]}}",
+            if system.is_empty() { "postgres" } else { system }
+        );
+        let line = runs(&preset).next().expect("a run");
+        let repair = Diagnosis::new(&line, &DiagnosisSubject::Replica(NodeId(2), KeyId(0))).finish().repair;
+        let Some(RepairPlan::Commands(commands, _)) = &repair else { panic!("{steps}: {repair:?}") };
+        assert!(
+            matches!(commands[..], [Command::Admin(NodeId(2), order)] if order.task == task),
+            "{commands:?}"
+        );
+    }
+}
