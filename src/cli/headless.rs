@@ -23,6 +23,9 @@ const MAX_LOSSES: usize = 8;
 /// `laggard run PRESET`.
 pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, out: &mut ConsoleOutput) -> u8 {
     out.print(&format!("{}  (seed {})\n", scenario.title, seed.0));
+    if let Some(caveat) = scenario.caveat {
+        out.print(&format!("{caveat}\n"));
+    }
     let mut events = Vec::new();
     let report = with_progress_message(&scenario.title, scenario, || {
         lab::run(scenario, seed, |timeline, fact| {

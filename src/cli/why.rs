@@ -60,7 +60,7 @@ pub(super) fn why(
     if form == ExplanationFormat::Json {
         return out.write_output(&format!("{}\n", to_json(what, &timeline, &findings, &sentences)), None);
     }
-    for sentence in sentences {
+    for sentence in scenario.caveat.map(str::to_owned).into_iter().chain(sentences) {
         out.print(&format!("{sentence}\n"));
     }
     for tried in findings.tried.iter().filter(|tried| matches!(tried.result, ChangeResult::Prevented(_))) {

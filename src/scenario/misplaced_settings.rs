@@ -26,6 +26,10 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["delay", "ping"], &["latency", "pause", "after"]),
     (&["acks", "write_concern"], &["acks", "write"]),
     (&["lag"], &["latency"]),
+    (
+        &["replay", "replay_lag", "apply_lag", "apply_delay", "recovery_min_apply_delay", "master_delay"],
+        &["apply"],
+    ),
     (&["wait_until", "wait_for"], &["until"]),
     (&["put", "update", "w"], &["write"]),
     (&["get", "r"], &["read"]),

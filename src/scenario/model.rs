@@ -24,6 +24,8 @@ pub struct Scenario {
     /// The preset as it was written; empty where there is no file.
     pub text: Arc<str>,
     pub about: String,
+    /// A warning about the name of its `system`.
+    pub caveat: Option<&'static str>,
     pub lesson: Option<Arc<Lesson>>,
     /// What to bring about after the lesson.
     pub goal: Option<Arc<Goal>>,
@@ -233,6 +235,7 @@ impl Scenario {
             title: "Untitled".into(),
             text: "".into(),
             about: String::new(),
+            caveat: None,
             lesson: None,
             goal: None,
             phones: PhoneAccess::default(),

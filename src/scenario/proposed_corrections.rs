@@ -9,6 +9,7 @@ use super::misplaced_settings::{self, SettingLocation};
 use super::path::{DocumentPath, PathSegment};
 use super::problem::{CorrectedValue, Correction, Corrections, nearest, quoted, suggestion};
 use super::schema_alternative::SchemaAlternative;
+use super::systems::find_profile;
 
 /// A longer value is left out of an example.
 const MAX_SHOWN: usize = 40;
@@ -58,9 +59,16 @@ fn other_places(
         && (written.starts_with(['[', '{', '"', '\'']) || !written.contains([',', '[', ']', '{', '}']));
     let is_short = written.len() <= MAX_SHOWN && !written.contains('\n');
     let shown = if is_inline && is_short { written } else { "\u{2026}" };
+    // `system: postgres` stands for the section of that name.
+    let system = document.scalar_text(&DocumentPath::root().key("system"));
+    let profile = system.as_deref().and_then(find_profile);
+    let system_section =
+        profile.map(|it| DocumentPath::root().key("cluster").key("replication").key(it.name));
     let place = |(base, below): (DocumentPath, &Json)| {
         let is_written = |home: &SettingLocation| {
-            home.target(&base).parent().is_some_and(|map| document.source_text(&map).is_some())
+            let is_there =
+                |map: DocumentPath| document.source_text(&map).is_some() || Some(map) == system_section;
+            home.target(&base).parent().is_some_and(is_there)
         };
         let home = SettingLocation::of(key, (below, root), is_written)?;
         Some(Correction {

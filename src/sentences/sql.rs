@@ -232,7 +232,7 @@ pub(super) fn error_text(
         }
     };
     match sql_dialect(names).and_then(|dialect| error.code(dialect)) {
-        Some(code) => (format!("ERROR {code}"), format!("{reason} ({code})"), advice),
+        Some(code) => (format!("{code} {label}"), format!("{reason} ({code})"), advice),
         None => (label.to_owned(), reason, advice),
     }
 }

@@ -8,9 +8,10 @@ use laggard::{
         Timeline,
         diagnosis::{ChangeCost, ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
     },
+    scenario::Scenario,
 };
 
-use crate::support::{preventions, result_of, run_with, runs};
+use crate::support::{preventions, result_of, run_with, runs, scenario};
 
 fn saved_profile(system: &str) -> String {
     format!(
@@ -116,5 +117,23 @@ fn the_mildest_order_that_helps_a_standby_is_found() {
             matches!(commands[..], [Command::Admin(NodeId(2), order)] if order.task == task),
             "{commands:?}"
         );
+    }
+}
+
+#[test]
+fn mysql_gets_the_figures_of_mariadb_and_a_word_about_it() {
+    let read = |system| scenario(&format!("{{title: T, system: {system}}}"));
+    for (alias, name) in [("mysql", "mariadb"), ("postgresql", "postgres")] {
+        assert_eq!(read(alias).settings, read(name).settings);
+        assert_eq!((read(alias).caveat.is_some(), read(name).caveat), (alias == "mysql", None));
+    }
+}
+
+#[test]
+fn a_setting_of_the_system_at_the_top_is_sent_to_its_section() {
+    for setting in ["apply: 400ms", "failover: patroni"] {
+        let text = format!("title: T\nsystem: postgresql\n{setting}\n");
+        let problem = Scenario::from_text("case.yaml", text.as_bytes()).expect_err("misplaced").to_string();
+        assert!(problem.contains(&format!("{{postgres: {{{setting}}}}}")), "{problem}");
     }
 }

@@ -42,6 +42,9 @@ pub(super) fn change_candidates(target: &PreventionTarget, timeline: &Timeline) 
     } else if scenario.settings.sql().is_some() {
         changes.extend(better_promotions(target, timeline));
         changes.extend(sticky_route(target));
+        if matches!(target.kind, TargetKind::Anomaly(AnomalyKind::LostWrite | AnomalyKind::SplitBrain)) {
+            changes.retain(|change| !only_moves_reads(change));
+        }
     }
     changes.extend(missing_guarantee(target));
     let mut distinct = VecDeque::new();
@@ -59,6 +62,12 @@ fn conditional_writes(target: &PreventionTarget) -> Option<PresetChange> {
     let description = format!("`if_version: last` on the writes of {client}");
     let change = PresetChange::new(format!("if_version.{client}=last"), description);
     target.scenario.settings.protocol.has_conditional_writes().then_some(change)
+}
+
+/// True for a change of the way of reads, which decides nothing about a write.
+fn only_moves_reads(change: &PresetChange) -> bool {
+    let keys = ["reads_from", "primary_after_write", "wait_for_own_write", "max_lag", "replica_lag"];
+    change.set.iter().all(|set| keys.iter().any(|key| set.contains(&format!(".{key}="))))
 }
 
 /// One standby for a client whose reads the balancer spreads, unless a command sets its route.

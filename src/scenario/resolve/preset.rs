@@ -69,6 +69,11 @@ fn resolve(preset: &Preset, locations: &DocumentTree) -> Result<Scenario, Docume
 }
 
 impl PresetResolver<'_> {
+    fn caveat(&self) -> Option<&'static str> {
+        let system = self.report.document().scalar_text(&BorrowedPath::Root.key("system").path())?;
+        (system == "mysql").then_some("MySQL was not measured: the rules and figures are MariaDB's.")
+    }
+
     fn preset(&mut self, preset: &Preset) -> Scenario {
         let top = BorrowedPath::Root;
         self.check_text(&preset.title, &top.key("title"), LineMode::One);
@@ -103,6 +108,7 @@ impl PresetResolver<'_> {
             title: preset.title.clone(),
             text: self.report.document().source().text.as_str().into(),
             about,
+            caveat: self.caveat(),
             lesson: preset.lesson.clone().map(Arc::new),
             goal,
             phones: preset.phones.unwrap_or_default(),

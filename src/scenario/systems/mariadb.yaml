@@ -1,4 +1,4 @@
-title: MariaDB with replicas (for MySQL too; the figures are MariaDB's)
+title: MariaDB with replicas; it stands for MySQL, too
 reference: "MariaDB 10.11: system variables; measured on 10.11.19. MySQL was not measured"
 presets: []
 

@@ -85,15 +85,19 @@ fn postgres_cures(policy: &SqlPolicy) -> Vec<Cure> {
 fn patroni_cures(rules: &PatroniRules) -> Vec<Cure> {
     let mode = rules.synchronous_mode;
     vec![
-        cure(mode == PatroniSyncMode::Off, &["patroni.synchronous_mode=on"], "synchronous_mode: true"),
+        cure(mode == PatroniSyncMode::Off, &["patroni.synchronous_mode=on"], "Patroni's synchronous_mode"),
         cure(
             mode == PatroniSyncMode::On,
             &["patroni.synchronous_mode=strict"],
-            "synchronous_mode_strict: true",
+            "Patroni's synchronous_mode_strict",
         ),
-        cure(mode == PatroniSyncMode::On, &["patroni.synchronous_mode=quorum"], "synchronous_mode: quorum"),
-        cure(!rules.failsafe_mode, &["patroni.failsafe_mode=true"], "failsafe_mode: true"),
-        cure(rules.rewind_time.is_none(), &["patroni.use_pg_rewind=true"], "use_pg_rewind: true"),
+        cure(
+            mode == PatroniSyncMode::On,
+            &["patroni.synchronous_mode=quorum"],
+            "Patroni's synchronous_mode with a quorum",
+        ),
+        cure(!rules.failsafe_mode, &["patroni.failsafe_mode=true"], "Patroni's failsafe_mode"),
+        cure(rules.rewind_time.is_none(), &["patroni.use_pg_rewind=true"], "Patroni's use_pg_rewind"),
         cure(rules.replica_lag.is_none(), &["patroni.replica_lag=1MB"], "the check /replica?lag=1MB"),
     ]
 }

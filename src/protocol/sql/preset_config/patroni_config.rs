@@ -35,7 +35,7 @@ pub struct PatroniConfig {
     pub retry_timeout: Option<SimDuration>,
     /// A standby may take over if it lacks no more than this of the position in etcd. Default: 1MiB.
     pub maximum_lag_on_failover: Option<ByteSize>,
-    /// Whether Patroni chooses synchronous standbys. Only those may take over then. Default: `off`.
+    /// Whether Patroni chooses synchronous standbys: `on`, `strict` or `quorum`. Only those may take over then. Default: `off`.
     pub synchronous_mode: Option<PatroniSyncMode>,
     /// Whether the leader goes on without etcd as long as all members answer it. Default: false.
     pub failsafe_mode: Option<bool>,
