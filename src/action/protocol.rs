@@ -46,7 +46,7 @@ impl Protocol {
             (Self::Primary(policy), SettingChange::MaxLag(lag)) => policy.max_lag = *lag,
             (Self::Sql(policy), SettingChange::Apply { standby, delay }) => policy.set_apply(*standby, delay),
             (Self::Sql(policy), SettingChange::StandbyNames(names)) => {
-                policy.postgres.standby_names = names.clone()
+                policy.postgres.standby_names = names.clone();
             }
             _ => {}
         }

@@ -69,7 +69,7 @@ impl Simulation {
                 self.run_admin_command(AdminCommand::Promote(*how), *node, self.step);
             }
             Command::Admin(node, order) => {
-                self.run_admin_command(AdminCommand::Sql(*order), *node, self.step)
+                self.run_admin_command(AdminCommand::Sql(*order), *node, self.step);
             }
             Command::Workload(WorkloadSwitch::Start) => self.start_workload(),
             Command::Workload(WorkloadSwitch::Stop) => self.workload.running = false,

@@ -108,7 +108,7 @@ impl SqlServer {
             _ if self.upstream.needs.is_some() => self.release_lock(ctx),
             Some(_) => self.lead(&rules, ctx),
             None if self.takes_writes() && ctx.inputs.etcd.synchronous.first() == Some(&me) => {
-                self.lead(&rules, ctx)
+                self.lead(&rules, ctx);
             }
             None => self.compete(&rules, ctx),
         }

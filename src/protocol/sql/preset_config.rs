@@ -6,7 +6,7 @@ use serde::Deserialize;
 
 use super::policy::{
     BinlogFormat, MariadbRules, PatroniRules, PostgresRules, RejoinMode, RoutingRules, SemiSyncMode,
-    SqlDialect, SqlPolicy, StandbyNames, SynchronousCommit,
+    SqlDialect, SqlPolicy, SynchronousCommit,
 };
 use crate::{
     action::{ClusterSettings, Protocol, ReadPreference, ReplicaSet},
@@ -207,7 +207,7 @@ impl PostgresConfig {
         let sender_timeout = self.wal_sender_timeout;
         let delay = self.max_standby_streaming_delay;
         PostgresRules {
-            standby_names: names.unwrap_or_else(StandbyNames::default),
+            standby_names: names.unwrap_or_default(),
             sender_timeout: resolver.server_timeout(
                 sender_timeout,
                 usual.sender_timeout,

@@ -174,7 +174,7 @@ impl Simulation {
         let hidden = server.hidden_writes().take(SqlServerView::MAX_HIDDEN);
         let is_synchronous =
             policy.is_postgres() && server.takes_writes() && policy.synchronous_standbys() > 0;
-        let links = is_synchronous.then(|| server.synchronous_links(policy).0).unwrap_or_default();
+        let links = if is_synchronous { server.synchronous_links(policy).0 } else { Vec::new() };
         Some(SqlServerView {
             role: server.role,
             process: server.process,
