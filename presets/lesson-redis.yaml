@@ -8,7 +8,7 @@ about: The primary says OK and fails, and a replica takes over. Where is the wri
 lesson:
   minutes: 3
   predict: where a write is that a Redis primary has confirmed, when that primary fails
-  terms: [primary, monitor, failover]
+  terms: [monitor, failover]
   rule: In Redis, OK means only that the primary has the write. What the new primary has not received is gone after a failover.
   goal:
     say: Lose an order that Redis has confirmed.

@@ -96,6 +96,20 @@
   meaning: With a partition (P) availability or consistency; else (E) latency or consistency.
 - name: primary
   meaning: The one replica that takes writes; the others follow it.
+- name: standby
+  aliases: [standbys, read replica, read replicas]
+  meaning: A replica of a SQL database. It follows the primary's log, and answers reads.
+- name: apply
+  aliases: [applies, applied]
+  meaning: A standby receives a write first, and applies it to its tables later. Only then do its readers see it.
+- name: replay_lag
+  meaning: PostgreSQL's figure for a standby's lag, from that standby's last report. It stands still during a partition.
+- name: Seconds_Behind_Master
+  aliases: [SBM]
+  meaning: MariaDB's figure for a replica's lag. It counts only writes that the replica has received.
+- name: Patroni
+  aliases: [leader lock, etcd]
+  meaning: A process beside each PostgreSQL server. The one that holds the leader lock in etcd runs the primary.
 - name: monitor
   aliases: [monitors, Sentinel]
   meaning: A process that watches the primary. If enough monitors miss it, they promote a replica.

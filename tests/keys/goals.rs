@@ -1,12 +1,13 @@
 //! Keys that reach the goal of each lesson; a bar lets a second pass.
 
-pub(crate) const REACHED: [(&str, &str); 14] = [
+pub(crate) const REACHED: [(&str, &str); 15] = [
     ("lesson-replicas", "w2r"),
     ("lesson-lag", "4p1w ||||||P|||"),
     ("lesson-copies", "pw ||"),
     ("lesson-quorum", "w2w ||"),
     ("lesson-timeouts", "3pw ||P||"),
     ("lesson-sessions", "w2r"),
+    ("lesson-read-replicas", "1w2r"),
     ("lesson-monotonic", "w |2r3r"),
     ("lesson-conflicts", "w2w |"),
     ("lesson-cap", "OO3p1w |3r"),

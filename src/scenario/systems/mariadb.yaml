@@ -1,6 +1,6 @@
 title: MariaDB with replicas; it stands for MySQL, too
 reference: "MariaDB 10.11: system variables; measured on 10.11.19. MySQL was not measured"
-presets: []
+presets: [mariadb-lost-order, mariadb-zero-lag]
 
 cluster:
   replication:

@@ -1,6 +1,6 @@
 title: PostgreSQL with streaming replication
 reference: "PostgreSQL 18: manual, Server Configuration; measured on 18.7 and 15.18"
-presets: []
+presets: [postgres-saved-profile, postgres-price, postgres-standby-ahead, postgres-untold-standby, patroni-follows-nobody]
 
 cluster:
   replication:

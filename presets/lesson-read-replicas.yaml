@@ -1,0 +1,69 @@
+# yaml-language-server: $schema=../assets/preset.schema.json
+#
+# `laggard lesson read-replicas`: the same reload in a SQL database, where the network is fast and the replica is slow.
+
+title: Read replicas
+about: One PostgreSQL server takes the writes, and two others answer the reads. Why does Ann miss her own change?
+lesson:
+  minutes: 4
+  predict: whether a read replica shows a write that it has received, and which remedy helps at what price
+  terms: [primary, standby, apply]
+  rule: A read replica receives a write first and applies it later. Its readers see only what it has applied.
+  beyond: If the primary waits for one replica only, the other one may still show the old value.
+  goal:
+    say: Let Ann miss her own write.
+    actions: 2
+    reached: {violated: read_your_writes, by: ann}
+    hints:
+      - The primary has her write at once. A replica needs 400 ms more.
+      - Write at db1 (1, w), and read at db2 at once (2, r).
+    solution: [write: {at: db1, key: city, value: Rome}, read: {at: db2, key: city}]
+
+system: postgres
+cluster:
+  replicas: [db1, db2, db3]
+  replication: {postgres: {apply: 400ms}}
+network: {latency: 1ms}
+clients: [{name: ann, at: db2, route: round_robin}]
+data: {city: Oslo}
+
+script:
+  - say: One server, the primary db1, takes all writes. It sends them to two read replicas (standbys), which answer the reads.
+    claim: {all: [{primary: db1}, {replica: db1, key: city, holds: Oslo}]}
+  - predict: Ann saves Rome. The write reaches both replicas in 1 ms. What does she read there 50 ms later?
+    choices: {a: Rome, b: Oslo, c: an error}
+    note: Most say a, because the write has arrived. Ask what a server must still do with a write that has arrived.
+  - write: {by: ann, key: city, value: Rome}
+  - pause: 50ms
+  - read: {by: ann, key: city}
+    answer: b
+  - say: Oslo. The replica has received her write, but must still apply it to its tables. This busy one needs 400 ms.
+    claim: {all: [{read: last, returns: Oslo}, {violated: read_your_writes, by: ann}]}
+    note: An idle replica needs less than a millisecond. Even there, more than half of the reads right after the OK were stale.
+  - until: converged
+  - set: {synchronous_standby_names: "ANY 2 (db2, db3)"}
+  - predict: Now the primary says OK only when both replicas have the write on disk. Ann saves Bern. What does she read?
+    choices: {a: Bern, b: Rome, c: an error}
+    note: Most say a, since this is called synchronous replication. It is `synchronous_commit = on`, with both standbys named.
+  - write: {by: ann, key: city, value: Bern}
+  - pause: 50ms
+  - read: {by: ann, key: city}
+    answer: b
+  - say: Still Rome. Her write is safe on three disks, but no replica has applied it yet.
+    claim: {all: [{read: last, returns: Rome}, {replica: db1, key: city, holds: Bern}]}
+  - until: converged
+  - set: {synchronous_commit: remote_apply}
+  - write: {by: ann, key: city, value: Cork}
+  - read: {by: ann, key: city}
+  - say: "First remedy: the primary waits until both replicas have applied the write. Ann sees Cork, but every write takes 400 ms."
+    claim: {all: [{read: last, returns: Cork}, {write: last, took: 400ms}]}
+    note: This is `synchronous_commit = remote_apply`. Ask what happens to the writes when one of the two replicas is down.
+  - set: {synchronous_commit: local, reads_from: primary}
+  - write: {by: ann, key: city, value: Lima}
+  - read: {by: ann, key: city}
+  - say: "Second remedy: no write waits, and Ann reads from the primary. She sees Lima at once, but the primary does all the work."
+    claim: {all: [{read: last, returns: Lima}, {write: last, took: {at_most: 10ms}}, {replica: db2, key: city, holds: Cork}]}
+    note: Many applications do this only for some seconds after a user's write. The token of the last lesson works here too.
+  - until: converged
+
+expect: [converged]
