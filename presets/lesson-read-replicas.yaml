@@ -3,7 +3,7 @@
 # `laggard lesson read-replicas`: the same reload in a SQL database, where the network is fast and the replica is slow.
 
 title: Read replicas
-about: One PostgreSQL server takes the writes, and two others answer the reads. Why does Ann miss her own change?
+about: One PostgreSQL server takes the writes, and two others answer the reads. Where does their lag come from?
 lesson:
   minutes: 4
   predict: whether a read replica shows a write that it has received, and which remedy helps at what price
