@@ -54,8 +54,8 @@ pub use partitions::{partition_name, partition_side, partition_text};
 pub use refusals::Refusal;
 pub use requests::CallError;
 pub use settings::{
-    ANTI_ENTROPY_OFF, HAS_LEADER, HINTS_OFF, NO_LEADER, NO_PRIMARY, SET_BY_REGION, Setting, level_error_text,
-    level_names, overlap_text, setting_meaning,
+    ANTI_ENTROPY_OFF, HAS_LEADER, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION, Setting,
+    level_error_text, level_names, overlap_text, setting_meaning,
 };
 pub use sql::{fault_text, sql_dialect, standby_lines};
 pub use status::{ANOMALY_SEARCH_LIMIT, AwaitedEvent, StatusMessage};

@@ -35,6 +35,7 @@ pub mod registry;
 mod resume;
 mod save;
 mod scale;
+mod sql_status;
 mod timebar;
 pub mod ui;
 mod views;

@@ -12,13 +12,13 @@ use crate::{
 };
 
 use Tip::{
-    AwaitFailover, BeginLesson, ChangeClient, ContinueScript, DeliverHeldMessage, EndSplitBrain,
-    ExplainStaleRead, FindLoss, FirstWrite, Heal, HealAndCompare, HealForStrong, HealOrWrite,
-    InspectFalseBelief, Isolate, IsolateForTwoClients, Promote, PromoteBeyond, ReachWriteRegion,
-    ReadBeforeCatchUp, ReadInRegion, ReadRouted, Recover, Repair, RestartOne, Run, RunUntilAgreed, StopLoss,
-    SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone, WriteAs, WriteAtIsolated, WriteAtPrimary,
-    WriteBeforeHeal, WriteBehindPartition, WriteForwarded, WriteInPast, WriteOnThisSide, WriteToBound,
-    WriteWithMajority,
+    AdministerDatabase, AwaitFailover, AwaitPatroni, BeginLesson, CancelCommit, ChangeClient, ContinueScript,
+    DeliverHeldMessage, EndSplitBrain, ExplainStaleRead, FindLoss, FirstWrite, Follow, Heal, HealAndCompare,
+    HealForStrong, HealOrWrite, InspectFalseBelief, Isolate, IsolateAndWatch, IsolateForTwoClients, Promote,
+    PromoteBeyond, ReachWriteRegion, ReadBeforeCatchUp, ReadInRegion, ReadRouted, Recover, Repair,
+    ReplaceData, RestartOne, Run, RunUntilAgreed, StopLoss, SwitchBranch, TryFaults, WriteAcross, WriteAgain,
+    WriteAlone, WriteAs, WriteAtIsolated, WriteAtPrimary, WriteBeforeHeal, WriteBehindPartition,
+    WriteForwarded, WriteInPast, WriteOnThisSide, WriteThenRead, WriteToBound, WriteWithMajority,
 };
 
 /// Behind the advice while the clock is paused and messages are on their way: the first that fits.
@@ -81,6 +81,15 @@ pub enum Tip {
     WriteWithMajority { primary: String, far: String },
     WriteAtIsolated(String),
     WriteAtPrimary,
+
+    // SQL servers.
+    WriteThenRead(String),
+    IsolateAndWatch(String),
+    AdministerDatabase(String),
+    AwaitPatroni,
+    CancelCommit(String),
+    Follow { server: String, primary: String },
+    ReplaceData { server: String, primary: String },
 
     // A region, as in all that follow.
     ReachWriteRegion(String),
@@ -184,6 +193,13 @@ fn parts(tip: &Tip) -> (&'static str, String) {
         WriteWithMajority { primary, far } => ("w", format!("write at {primary}; {far} misses it   P: heal")),
         WriteAtIsolated(primary) => ("w", format!("write at {primary}, isolated; then wait for a failover")),
         WriteAtPrimary => ("w", "write at the primary; a replica refuses".into()),
+        WriteThenRead(primary) => ("w", format!("write at {primary}, the primary; then read elsewhere")),
+        IsolateAndWatch(server) => ("p", format!("isolate {server}; then write, and watch the reported lag")),
+        AdministerDatabase(server) => ("f", format!("see what you can do; the database on {server} is down")),
+        AwaitPatroni => (">", "run faster; no primary runs, and Patroni may start or promote one".into()),
+        CancelCommit(primary) => ("f", format!("cancel the commit that waits at {primary}; or let it wait")),
+        Follow { server, primary } => ("f", format!("tell {server} to follow {primary}; nobody else will")),
+        ReplaceData { server, primary } => ("f", format!("give {server} the data of {primary}; it is stuck")),
         ReachWriteRegion(region) => {
             ("P", format!("heal; a write here goes to {region}, behind the partition"))
         }

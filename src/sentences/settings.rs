@@ -11,9 +11,9 @@ use crate::{
 };
 
 use Setting::{
-    AntiEntropy, Copies, CopiesByZone, Detector, Digest, Disk, Duplication, FanOut, Freshness, Gossip, Hints,
-    HintsAt, Latency, Level, Loss, MaxLag, MinReplicas, Order, OtherWrites, ReadsAsk, Retransmission, Rule,
-    SloppyQuorum, Timeout, Tombstones,
+    AntiEntropy, Apply, Copies, CopiesByZone, Detector, Digest, Disk, Duplication, FanOut, Freshness, Gossip,
+    Hints, HintsAt, Latency, Level, Loss, MaxLag, MinReplicas, Order, OtherWrites, ReadsAsk, Retransmission,
+    Rule, SloppyQuorum, StandbyNames, Timeout, Tombstones,
 };
 
 use super::config::ratio;
@@ -23,6 +23,8 @@ pub const HAS_LEADER: &str = "one replica leads, and the others follow its log";
 pub const NO_LEADER: &str = "any replica takes writes";
 pub const NO_PRIMARY: &str = "no replica is primary here";
 pub const SET_BY_REGION: &str = "a majority of the region acknowledges, and reads go by level";
+/// The list of knobs leaves such a setting out.
+pub const NOT_IN_SYSTEM: &str = "this system has no such setting";
 pub const HINTS_OFF: &str = "hints are off";
 pub const ANTI_ENTROPY_OFF: &str = "anti-entropy is off";
 
@@ -58,6 +60,10 @@ pub enum Setting {
     MaxLag(SimDuration),
     OtherWrites(NonPrimaryWrites),
     Disk(Durability),
+    /// `None` if it is random, or differs between the servers.
+    Apply(Option<SimDuration>),
+    /// As PostgreSQL writes it.
+    StandbyNames(Option<String>),
     /// In percent of the preset's; with the typical time of a message.
     Latency(u32, Option<SimDuration>),
     Loss(Option<Probability>),
@@ -77,7 +83,9 @@ impl Setting {
                 let zones = zones.iter().map(|(name, copies)| format!("{name} {copies}"));
                 zones.collect::<Vec<_>>().join(", ")
             }
-            Timeout(span) | MaxLag(span) => span.to_string(),
+            Timeout(span) | MaxLag(span) | Apply(Some(span)) => span.to_string(),
+            Apply(None) => "varies".into(),
+            StandbyNames(names) => names.as_deref().unwrap_or("none").into(),
             ReadsAsk(None | Some(ReadTargets::All), _) => "all".into(),
             ReadsAsk(_, None) => "R".into(),
             ReadsAsk(_, Some(_)) => "R, +1".into(),
@@ -169,6 +177,12 @@ pub fn setting_meaning(setting: Setting) -> String {
         OtherWrites(NonPrimaryWrites::Redirect) => "a replica passes writes to the primary it knows".into(),
         Disk(Durability::Journal) => "a crash loses nothing that a replica had".into(),
         Disk(Durability::Snapshot { every }) => format!("a crash loses up to {every} of writes"),
+        Apply(Some(span)) => format!("readers see a write {span} after their replica has received it"),
+        Apply(None) => "the time from receipt to readable varies: turning this sets one for all".into(),
+        StandbyNames(None) => "synchronous_standby_names is empty: no commit waits for a standby".into(),
+        StandbyNames(Some(names)) => {
+            format!("a commit waits for the standbys {names}, unless synchronous_commit is off or local")
+        }
         Latency(_, Some(typical)) => format!("a message sent from now on typically takes {typical}"),
         Latency(percent, None) => format!("links differ; now each takes ×{} its own time", ratio(percent)),
         Loss(None) | Duplication(None) | Order(None) => "links differ: turning this sets all of them".into(),

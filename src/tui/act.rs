@@ -91,6 +91,7 @@ impl Ui {
             Crash | Stop | Restart | Destroy | Freeze | Thaw => {
                 self.execute(action, CommandPlan::node_fault(action, selection, snapshot)?, snapshot)
             }
+            RepairNow if snapshot.view.settings.sql().is_some() => self.open_admin_tasks(snapshot)?,
             RepairNow => self.execute(action, CommandPlan::repair(selection, snapshot)?, snapshot),
             Promote => self.promote(snapshot)?,
             LessLatency | MoreLatency => {

@@ -157,7 +157,7 @@ fn value_text(snapshot: &Snapshot, index: usize) -> String {
 
 /// `None` for a fresh replica.
 fn status_word(snapshot: &Snapshot, index: usize) -> Option<(ColourRole, &'static str)> {
-    if let Some(away) = OutageLabel::of(snapshot.view.replicas[index].status) {
+    if let Some(away) = OutageLabel::of_replica(&snapshot.view.replicas[index]) {
         return Some((away.role, away.large));
     }
     match snapshot.freshness(NodeId::at(index)) {

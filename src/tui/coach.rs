@@ -7,6 +7,7 @@
 
 mod partition;
 mod replication;
+mod sql;
 
 use unicode_width::UnicodeWidthStr;
 
@@ -29,7 +30,10 @@ use crate::{
     terminal::paint::clip,
 };
 
-use super::ui::{Overlay, RequestTarget, SidePanel, Ui, next_write};
+use super::{
+    sql_status::SqlStatus,
+    ui::{Overlay, RequestTarget, SidePanel, Ui, next_write},
+};
 use replication::{about_repair, advise, advise_at, clip_name, name, nodes, recover};
 
 /// The columns of a line of advice: a terminal has 80, and its mark takes 3.
@@ -43,7 +47,7 @@ pub(super) fn advice(ui: &Ui, snapshot: &Snapshot) -> String {
         return advise(BeginLesson { minutes: lesson.minutes }).to_string();
     }
     let mut text = choose_advice(ui, snapshot).to_string();
-    let is_paused = !snapshot.is_running() && !snapshot.view.messages.is_empty();
+    let is_paused = !snapshot.is_running() && (!snapshot.view.messages.is_empty() || is_applying(snapshot));
     let hints: &[&str] = match (is_paused, not_started) {
         (true, _) if text.contains("space") => &[],
         (true, _) => &sentences::PAUSED_HINTS,
@@ -52,6 +56,10 @@ pub(super) fn advice(ui: &Ui, snapshot: &Snapshot) -> String {
     };
     text.push_str(hints.iter().find(|hint| text.width() + hint.width() <= MAX_WIDTH).unwrap_or(&""));
     text
+}
+
+fn is_applying(snapshot: &Snapshot) -> bool {
+    SqlStatus::all(snapshot).any(SqlStatus::is_applying)
 }
 
 /// The key that the advice begins with; `None` if another replica must be selected first.
@@ -67,6 +75,7 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
         .or_else(|| Some(advise(script_progress(snapshot).map(|(said, all)| ContinueScript(said, all))?)))
         .or_else(|| about_outage(ui, snapshot))
         .or_else(|| about_route(ui, snapshot))
+        .or_else(|| sql::about_sql(ui, snapshot))
         .or_else(|| replication::about_primary(ui, snapshot))
         .or_else(|| replication::about_regions(ui, snapshot))
         .or_else(|| partition::about_partitions(ui, snapshot))
@@ -124,7 +133,8 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         return commands.first().map(|command| about_repair(command, ui, snapshot));
     }
     let is_stale = |node: &NodeId| snapshot.is_stale(*node);
-    let is_moving = snapshot.view.messages.iter().any(|message| message.held_since().is_none());
+    let is_moving =
+        snapshot.view.messages.iter().any(|message| message.held_since().is_none()) || is_applying(snapshot);
     let stale = std::iter::once(ui.selection.replica).chain(nodes(snapshot)).find(is_stale);
     if let Some(node) = stale.filter(|_| is_moving && snapshot.tally.reads == 0) {
         return Some(advise_at(node, ReadBeforeCatchUp(name(snapshot, node)), ui, snapshot));
@@ -149,6 +159,8 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Tip {
         FirstWrite(write, selected)
     } else if snapshot.view.replicas.len() == 1 {
         WriteAlone
+    } else if tally.partition == 0 && snapshot.view.settings.sql().is_some() {
+        Tip::IsolateAndWatch(selected)
     } else if tally.partition == 0 {
         Isolate(selected)
     } else if let Some(client) = partition::only_writer(snapshot) {

@@ -5,13 +5,14 @@ mod dial;
 mod links;
 mod repair;
 mod requests;
+mod sql;
 
 use crate::{
-    action::{CoordinatorRule, ReadRepair},
+    action::{CoordinatorRule, ReadRepair, SemiSyncMode, SynchronousCommit},
     lab::Snapshot,
     sentences::{
-        NO_LEADER,
-        Setting::{self, Detector, Disk, OtherWrites, ReadsAsk, Rule, SloppyQuorum, Tombstones},
+        NO_LEADER, NOT_IN_SYSTEM,
+        Setting::{self, Detector, OtherWrites, ReadsAsk, Rule, SloppyQuorum, Tombstones},
     },
 };
 
@@ -49,6 +50,10 @@ macro_rules! knobs {
 knobs! {
     WriteLevel "write level" requests::write_level, Some(requests::WRITE_LEVEL);
     ReadLevel "read level" requests::read_level, Some(requests::READ_LEVEL);
+    Apply "apply" sql::apply, Some(sql::APPLY);
+    SynchronousCommit "sync commit" sql::rule::<SynchronousCommit>, None;
+    StandbyNames "sync standbys" sql::standby_names, None;
+    SemiSyncMode "semi-sync" sql::rule::<SemiSyncMode>, None;
     Copies "copies (N)" requests::copies, Some(requests::COPIES);
     Asks "reads ask" |it| fixed(ReadsAsk(leaderless(it)?.read_targets(), protocol(it).speculative())), None;
     Quorum "quorums" |it| fixed(SloppyQuorum(leaderless(it)?.has_sloppy_quorum())), None;
@@ -56,11 +61,11 @@ knobs! {
     Timeout "timeout" requests::timeout, Some(requests::TIMEOUT);
     MinReplicas "min replicas" repair::min_replicas, None;
     MaxLag "  max lag" repair::max_lag, Some(repair::MAX_LAG);
-    ReadPreference "reads from" repair::reads_from, None;
+    ReadPreference "reads from" |it| sql::reads_from(it).or_else(|_| repair::reads_from(it)), None;
     PrimaryAccess "access" repair::access, None;
     Elsewhere "other writes" |it| fixed(OtherWrites(repair::single_primary(it)?.writes_elsewhere)), None;
     Failover "failover" |it| fixed(Rule(protocol(it).failover_description().ok_or(NO_LEADER)?)), None;
-    Durability "durability" |it| fixed(Disk(protocol(it).durability())), None;
+    Durability "durability" repair::durability, None;
     ReadRepair "read repair" rule_state::<ReadRepair>, None;
     Hints "hints" repair::hints, Some(repair::HINTS);
     HintHolder "  kept by" repair::hint_holder, None;
@@ -83,7 +88,9 @@ impl Knob {
     pub(super) fn all_with_state(snapshot: &Snapshot) -> Vec<(Self, KnobResult)> {
         let dials = || Self::ALL.iter().map(|knob| (*knob, knob.state(snapshot)));
         let is_here = |(_, dial): &(Self, KnobResult)| dial.is_ok();
-        dials().filter(is_here).chain(dials().filter(|dial| !is_here(dial))).collect()
+        let is_lacking =
+            |(_, dial): &(Self, KnobResult)| dial.as_ref().is_err_and(|why| *why != NOT_IN_SYSTEM);
+        dials().filter(is_here).chain(dials().filter(is_lacking)).collect()
     }
 }
 

@@ -1,9 +1,10 @@
-//! Colour, words and key for a replica that is not up.
+//! Colour and words for a replica that is not up.
 
 use crate::{
     action::NodeStatus,
     base::NodeId,
     lab::chart::{FaultInterval, FaultIntervalKind},
+    protocol::sql::ProcessState,
     sim::ReplicaView,
     terminal::theme::ColourRole,
 };
@@ -15,17 +16,27 @@ pub(super) struct OutageLabel {
     pub(super) word: &'static str,
     /// In capitals.
     pub(super) large: &'static str,
-    /// The key that ends the outage, and its name.
-    pub(super) undo: (&'static str, &'static str),
 }
 
 impl OutageLabel {
     /// `None` for a replica that is up.
     pub(super) fn of(status: NodeStatus) -> Option<Self> {
-        let recovery = status.recovery()?.info();
         let (word, large) = status.labels();
         let role = if status.queues_messages() { ColourRole::Halted } else { ColourRole::Crashed };
-        Some(Self { role, word, large, undo: (recovery.key, recovery.name) })
+        (status != NodeStatus::Up).then_some(Self { role, word, large })
+    }
+
+    /// Also for a SQL server whose host is up, and whose database does not answer.
+    pub(super) fn of_replica(replica: &ReplicaView) -> Option<Self> {
+        Self::of(replica.status).or_else(|| {
+            let (word, large) = match replica.sql.as_ref()?.process {
+                ProcessState::Running => return None,
+                ProcessState::Starting(_) => ("starting", "STARTING"),
+                ProcessState::Stopping(_) => ("stopping", "STOPPING"),
+                ProcessState::Stopped | ProcessState::Killed => ("database down", "DB DOWN"),
+            };
+            Some(Self { role: ColourRole::Crashed, word, large })
+        })
     }
 
     /// `None` for the interval of a partition.
@@ -45,6 +56,8 @@ pub(super) fn role(status: NodeStatus) -> ColourRole {
 pub(super) fn describe_messages(replica: &ReplicaView) -> (String, String) {
     if replica.status.queues_messages() {
         (format!(" {} wait", replica.inbox), format!("{} messages wait", replica.inbox))
+    } else if replica.status == NodeStatus::Up {
+        (String::new(), "its host is up".to_owned())
     } else {
         (String::new(), format!("{} messages died here", replica.dropped))
     }

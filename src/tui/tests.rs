@@ -23,6 +23,7 @@ mod properties;
 mod random;
 pub(crate) mod regions;
 mod sizes;
+mod sql;
 pub(crate) mod stage;
 mod story;
 mod timebar;

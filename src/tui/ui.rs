@@ -17,6 +17,7 @@
 //! list_contents    entries of the lists; also message_list, verdict_list, stop_list, partition_editor, session_editor
 //! ```
 
+mod admin_list;
 mod command_plan;
 mod effect;
 mod explanation_panel;
@@ -53,6 +54,7 @@ use crate::{
 
 pub use super::views::View;
 use super::{history::HistoryViewer, registry::KeymapLayer, views::ViewStates};
+pub(super) use admin_list::admin_entries;
 pub(super) use command_plan::{CommandPlan, next_removal, next_write};
 pub use effect::Effect;
 pub(super) use effect::{ActionResult, request_from_key};

@@ -9,8 +9,8 @@ use crate::{
         registry::Action,
         ui::{
             ActionResult, CommandPlan, Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay,
-            PartitionEdit, PartitionEditor, Ui, message_entries, message_fault_entries, replica_entries,
-            request_from_key,
+            PartitionEdit, PartitionEditor, Ui, admin_entries, message_entries, message_fault_entries,
+            replica_entries, request_from_key,
         },
     },
 };
@@ -60,6 +60,15 @@ impl Ui {
 
     pub(super) fn promote_by(&mut self, method: PromotionMethod, snapshot: &Snapshot) -> Vec<Effect> {
         self.execute(Action::Promote, CommandPlan::promote(method, &self.selection, snapshot), snapshot)
+    }
+
+    pub(super) fn open_admin_tasks(&mut self, snapshot: &Snapshot) -> ActionResult {
+        let entries = admin_entries(self.selection.replica, snapshot);
+        if entries.is_empty() {
+            let replica = &snapshot.view.replicas[self.selection.replica.index()];
+            return Err(Refusal::Unavailable { name: replica.name.to_string(), status: replica.status });
+        }
+        Ok(self.open_list(ListKind::Admin, entries))
     }
 
     pub(super) fn choose_second_replica(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {

@@ -195,6 +195,12 @@ impl Ui {
                 return Ok(request_from_key(Action::Messages, vec![Command::Message { id, fault }]));
             }
             (_, Some(ListChoice::Promotion(method))) => return Ok(self.promote_by(method, snapshot)),
+            (_, Some(ListChoice::Admin(order))) => {
+                return Ok(request_from_key(
+                    Action::RepairNow,
+                    vec![Command::Admin(self.selection.replica, order)],
+                ));
+            }
             (_, Some(ListChoice::PartitionEdit(edit))) => return self.edit_partition(edit, list, snapshot),
             (_, Some(ListChoice::Candidate(chosen))) => return Ok(self.compare_with(&chosen)),
             (_, Some(ListChoice::Copy(what, text))) => {

@@ -20,7 +20,6 @@ use unicode_width::UnicodeWidthStr;
 use crate::{
     base::NodeId,
     lab::{ReplicaFreshness, Snapshot},
-    sim::NodeStatus,
     terminal::paint::{ColourRole, Line, Painter, Rect, Span, inside, spans_width},
     tui::{outage_label::OutageLabel, ui::Ui},
 };
@@ -92,7 +91,7 @@ fn draw_framed(paint: &mut Painter<'_>, area: Rect, size: CardSize, ctx: CardCon
     }
 }
 
-/// Name and zone, or name and version.
+/// The name, and the zone or the version. A medium card without a zone has the monitored lag of a SQL standby there.
 fn draw_top_edge(paint: &mut Painter<'_>, edge: Rect, size: CardSize, ctx: CardContext<'_>) {
     let name = paint.clip(&ctx.numbered_name(), usize::from(edge.width).saturating_sub(2));
     let name = paint.span_line(format!(" {name} "), ColourRole::Title);
@@ -102,9 +101,10 @@ fn draw_top_edge(paint: &mut Painter<'_>, edge: Rect, size: CardSize, ctx: CardC
         _ => ctx.replica().zone.as_deref().unwrap_or_default().to_owned(),
     };
     let free = usize::from(edge.width).saturating_sub(name.width());
-    if free >= 5 && !right.is_empty() {
-        let right = format!(" {} ", paint.clip(&right, free - 3));
-        paint.line_right(edge, 0, &paint.span_line(right, ColourRole::Dim));
+    let right = (free >= 5 && !right.is_empty()).then(|| paint.clip(&right, free - 3));
+    let sql = ctx.sql().filter(|_| size == CardSize::Medium);
+    if let Some(right) = right.or_else(|| text::first_fitting(sql?.lag_forms(), free.saturating_sub(2))) {
+        paint.line_right(edge, 0, &paint.span_line(format!(" {right} "), ColourRole::Dim));
     }
 }
 
@@ -185,7 +185,7 @@ fn draw_tile(paint: &mut Painter<'_>, area: Rect, geometry: &LayoutGeometry, ctx
 
 /// A glyph for status and freshness.
 fn state_mark(paint: &Painter<'_>, ctx: CardContext<'_>) -> Span<'static> {
-    paint.mark(match (OutageLabel::of(ctx.replica().status), ctx.freshness()) {
+    paint.mark(match (OutageLabel::of_replica(ctx.replica()), ctx.freshness()) {
         (Some(away), _) => away.role,
         (None, ReplicaFreshness::Hidden) => return Span::raw(" "),
         (None, ReplicaFreshness::Fresh) => ColourRole::Fresh,
@@ -202,7 +202,7 @@ fn draw_cell(paint: &mut Painter<'_>, area: Rect, ctx: CardContext<'_>) {
     };
     let shape = Span::styled(shape, if ctx.is_selected() { paint.style(role) } else { style });
     let mark = state_mark(paint, ctx);
-    let is_well = ctx.replica().status == NodeStatus::Up
+    let is_well = OutageLabel::of_replica(ctx.replica()).is_none()
         && matches!(ctx.freshness(), ReplicaFreshness::Fresh | ReplicaFreshness::Hidden);
     let spans = match area.width {
         0 | 1 if !is_well => vec![mark],

@@ -50,7 +50,7 @@ fn is_leader(node: NodeId, snapshot: &Snapshot) -> bool {
 }
 
 /// True before the first write and the first partition.
-fn is_untouched(snapshot: &Snapshot) -> bool {
+pub(super) fn is_untouched(snapshot: &Snapshot) -> bool {
     snapshot.view.partitions.is_empty() && snapshot.tally.writes == 0
 }
 
@@ -220,7 +220,10 @@ pub(super) fn recover(fault: NodeFault, node: NodeId, snapshot: &Snapshot) -> Ti
 pub(super) fn about_repair(repair: &Command, ui: &Ui, snapshot: &Snapshot) -> Advice {
     match repair {
         Command::Fault(fault, node) => advise_at(*node, recover(*fault, *node, snapshot), ui, snapshot),
-        Command::Repair(Some(node)) => advise_at(*node, Tip::Repair(name(snapshot, *node)), ui, snapshot),
+        Command::Repair(Some(node)) | Command::Admin(node, _) => {
+            advise_at(*node, Tip::Repair(name(snapshot, *node)), ui, snapshot)
+        }
+        Command::Promote(node, _) => advise_at(*node, Tip::Promote, ui, snapshot),
         Command::Message { .. } => advise(Tip::DeliverHeldMessage),
         Command::SetLink { .. } => advise(Tip::StopLoss),
         _ => advise(Tip::Heal),

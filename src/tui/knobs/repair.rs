@@ -9,12 +9,12 @@ use crate::{
     },
     base::SimDuration,
     lab::Snapshot,
-    sentences::{ANTI_ENTROPY_OFF, HINTS_OFF, NO_LEADER, NO_PRIMARY, SET_BY_REGION, Setting},
+    sentences::{ANTI_ENTROPY_OFF, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION, Setting},
 };
 
 use super::{
     KnobParser, KnobResult, KnobState,
-    dial::{leaderless, parse_duration, parse_duration_or_off, rule_state},
+    dial::{fixed, leaderless, parse_duration, parse_duration_or_off, rule_state},
 };
 
 pub(super) const HINTS: KnobParser = KnobParser {
@@ -124,7 +124,11 @@ pub(super) fn digest(snapshot: &Snapshot) -> KnobResult {
 /// The rules of the one primary that serves the whole cluster.
 pub(super) fn single_primary(snapshot: &Snapshot) -> Result<&PrimaryPolicy, &'static str> {
     let settings = &snapshot.view.settings;
-    let why = if settings.protocol.has_no_leader() { NO_LEADER } else { NO_PRIMARY };
+    let why = match settings.sql() {
+        Some(_) => NOT_IN_SYSTEM,
+        None if settings.protocol.has_no_leader() => NO_LEADER,
+        None => NO_PRIMARY,
+    };
     let policy = settings.primary().ok_or(why)?;
     if policy.regions.is_some() { Err(SET_BY_REGION) } else { Ok(policy) }
 }
@@ -147,6 +151,16 @@ pub(super) fn max_lag(snapshot: &Snapshot) -> KnobResult {
 pub(super) fn reads_from(snapshot: &Snapshot) -> KnobResult {
     single_primary(snapshot)?;
     rule_state::<ReadPreference>(snapshot)
+}
+
+/// In a SQL database the settings of a commit say what a crash loses.
+pub(super) fn durability(snapshot: &Snapshot) -> KnobResult {
+    let settings = &snapshot.view.settings;
+    if settings.sql().is_some() {
+        Err(NOT_IN_SYSTEM)
+    } else {
+        fixed(Setting::Disk(settings.protocol.durability()))
+    }
 }
 
 pub(super) fn access(snapshot: &Snapshot) -> KnobResult {

@@ -25,7 +25,8 @@ fn turned_by(command: &Command) -> &'static [Knob] {
             SettingChange::MinReplicas(_) => &[Knob::MinReplicas],
             SettingChange::MaxLag(_) => &[Knob::MaxLag],
             SettingChange::Protocol(rule) => called_as(*rule),
-            SettingChange::Apply { .. } | SettingChange::StandbyNames(_) => &[],
+            SettingChange::Apply { .. } => &[Knob::Apply],
+            SettingChange::StandbyNames(_) => &[Knob::StandbyNames],
             SettingChange::Hints(_) => &[Knob::Hints, Knob::HintHolder],
         },
         Command::SetLink { change, .. } => match change {
@@ -60,7 +61,8 @@ fn called_as(rule: ProtocolOption) -> &'static [Knob] {
 fn stages() -> Vec<Stage> {
     let mut hints = favourite_colour(5);
     hints.settings.leaderless_mut().expect("leaderless").hints = Some(HintRules::default());
-    vec![Stage::new(favourite_colour(5)), Stage::new(hints), Stage::new(monitored())]
+    let sql = ["postgres-standby-ahead", "mariadb-lost-order"].map(of_preset);
+    [favourite_colour(5), hints, monitored()].map(Stage::new).into_iter().chain(sql).collect()
 }
 
 /// The value that a knob shows.

@@ -12,7 +12,7 @@ use crate::{
     },
     scenario::Scenario,
     terminal::theme::{ASCII, ColourDepth, Theme, ThemeKind},
-    tui::{knobs::Knob, outage_label::OutageLabel, ui::Ui},
+    tui::{knobs::Knob, outage_label::OutageLabel, sql_status::SqlStatus, ui::Ui},
 };
 
 #[derive(Debug)]
@@ -91,6 +91,10 @@ pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput
     for index in 0..view.replicas.len() {
         let selected = ui.selection.replica.index() == index && ui.export.is_none();
         say(&(describe_replica(index, snapshot) + if selected { ", selected" } else { "" }));
+        if let Some(sql) = SqlStatus::of(NodeId::at(index), snapshot) {
+            let fields: Vec<_> = sql.fields().iter().map(|(name, text)| format!("{name}: {text}.")).collect();
+            say(&format!("  {}", fields.join(" ")));
+        }
     }
     if snapshot.view.sides.len() > 1 {
         let name = |node: &NodeId| snapshot.replica_name(*node);
@@ -124,7 +128,7 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
         ReplicaFreshness::Fresh if owns => line += ", fresh",
         ReplicaFreshness::Fresh | ReplicaFreshness::Hidden => {}
     }
-    if let Some(outage) = OutageLabel::of(replica.status) {
+    if let Some(outage) = OutageLabel::of_replica(replica) {
         line += ", ";
         line += outage.large;
     }

@@ -16,6 +16,7 @@ use crate::{
     tui::{
         cluster,
         outage_label::{OutageLabel, describe_messages},
+        sql_status::SqlStatus,
         ui::{SidePanel, Ui, badges},
     },
 };
@@ -48,13 +49,16 @@ fn inspector_lines(paint: &Painter<'_>, width: u16, ui: &Ui, snapshot: &Snapshot
     let node = ui.selection.replica;
     let view = &snapshot.view.replicas[node.index()];
     let mut fields = FieldWriter { paint, width, lines: Vec::new() };
-    let status = OutageLabel::of(view.status)
+    let status = OutageLabel::of_replica(view)
         .map_or_else(|| "up".into(), |away| format!("{}; {}", away.large, describe_messages(view).1));
     fields.add("replica", &format!("{} ({status})", view.name));
     add_contents(&mut fields, node, snapshot);
     add_freshness(&mut fields, node, snapshot);
     fields.add("clock", &describe_skew(view.skew));
-    add_member(&mut fields, view, snapshot);
+    match SqlStatus::of(node, snapshot) {
+        Some(sql) => sql.fields().iter().for_each(|(name, text)| fields.add(name, text)),
+        None => add_member(&mut fields, view, snapshot),
+    }
     add_beliefs(&mut fields, node, snapshot);
     add_hints(&mut fields, view, snapshot);
     add_waiting_writes(&mut fields, view);

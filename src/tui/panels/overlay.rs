@@ -47,6 +47,10 @@ fn list_title(paint: &Painter<'_>, kind: ListKind, ui: &Ui, snapshot: &Snapshot)
         ListKind::RunUntil => "Run until …",
         ListKind::Messages => "Messages on their way: Enter picks one",
         ListKind::Promotion => "How does it become the primary?",
+        ListKind::Admin => {
+            let server = paint.clip(ui.selection.replica_name(snapshot), 20);
+            return format!("Administer {server}: Enter does it");
+        }
         ListKind::MessageFault => "What becomes of the message?",
         ListKind::PartitionSides => "A partition: Enter moves a replica, or begins it",
         ListKind::Compare => "Side by side, on one clock: Enter chooses",

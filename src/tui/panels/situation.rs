@@ -12,7 +12,7 @@ use crate::{
     sentences::partition_side,
     sim::{BlockedBy, MessageView, NodeStatus},
     terminal::paint::{ColourRole, Line, Painter, Rect, Span, join},
-    tui::{coach, outage_label::OutageLabel, ui::Ui},
+    tui::{coach, outage_label::OutageLabel, sql_status::SqlStatus, ui::Ui},
 };
 
 /// `next: w1 → lima in 0.98s`: the first message to arrive. Held messages come last.
@@ -30,12 +30,27 @@ fn describe_next_message(snapshot: &Snapshot) -> String {
         }
         (moving, _) => moving.or_else(|| first(true)),
     };
-    let Some(message) = message else { return "next: nothing is on its way".into() };
+    let Some(message) = message else {
+        return describe_next_apply(snapshot).unwrap_or_else(|| "next: nothing is on its way".into());
+    };
     let what = match message.carries {
         Some(write) => format!("w{}", write.0),
         None => message.kind.name().to_owned(),
     };
     format!("next: {what} → {}{}", snapshot.replica_name(message.to), describe_delivery(message, snapshot))
+}
+
+/// `next: db2 and 1 more apply w1`: the oldest write that a SQL standby has received, and will apply.
+fn describe_next_apply(snapshot: &Snapshot) -> Option<String> {
+    let applying = SqlStatus::all(snapshot).filter(|server| server.is_applying());
+    let next: Vec<_> =
+        applying.filter_map(|server| Some((server.view.hidden.first()?.1, server.node))).collect();
+    let (write, node) = *next.iter().min()?;
+    let name = snapshot.replica_name(node);
+    Some(match next.iter().filter(|(other, _)| *other == write).count() - 1 {
+        0 => format!("next: {name} applies {write}"),
+        more => format!("next: {name} and {more} more apply {write}"),
+    })
 }
 
 /// The time of arrival, or the message's fate.
@@ -103,6 +118,10 @@ pub(crate) fn draw_situation(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snaps
     let status = |node: NodeId| snapshot.view.replicas[node.index()].status;
     let away = NodeStatus::ALL.into_iter().filter(|status| *status != NodeStatus::Up);
     let away = away.filter_map(|away| names(away.labels().0, &|node| status(node) == away));
+    let has_no_database = |node: NodeId| {
+        status(node) == NodeStatus::Up && SqlStatus::of(node, snapshot).is_some_and(|it| !it.is_running())
+    };
+    let away = away.chain(names("database away", &has_no_database));
     let partition = match snapshot.view.partitions.as_slice() {
         [] => "no partition".to_owned(),
         [one] => format!("partition {}", paint.clip(&describe_partition(snapshot, &one.shape), 24)),

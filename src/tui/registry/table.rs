@@ -144,7 +144,7 @@ actions! {
     Thaw "thaw" Faults Hidden "thaw", Main: key('Z') =>
         "Thaw the selected replica.",
     RepairNow "repair-now" Faults Hidden "repair now" also "anti-entropy", Main: key('f') =>
-        "Repair now: the selected replica exchanges all it holds with every other, both ways.",
+        "Repair now: the selected replica exchanges all it holds with every other, both ways. On a SQL server: follow another primary, cancel a commit, and other tasks.",
     Promote "promote" Faults Hidden "promote" also "leader", Main: key('F') =>
         "Promote the selected replica to primary: a failover by hand.",
     SkewClock "skew-clock" Faults Hidden "clock skew", Main: key('T') =>

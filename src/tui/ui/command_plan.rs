@@ -9,11 +9,12 @@ use crate::{
     data::{CrdtUpdate, Value, ValueKind},
     lab::{Snapshot, next_value},
     net::PartitionShape,
-    protocol::primary::MemberRole,
+    protocol::{primary::MemberRole, sql::SqlRole},
     sentences::{Refusal, overlap_text, ratio},
     tui::{
         knobs::{Knob, KnobDirection},
         registry::{self, Action},
+        sql_status::SqlStatus,
     },
 };
 
@@ -84,6 +85,15 @@ impl CommandPlan {
 
     /// Why the selected replica cannot become the primary.
     pub(crate) fn check_promotion(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {
+        if let Some(server) = SqlStatus::of(selection.replica, snapshot) {
+            check_up(selection, snapshot)?;
+            let name = selection.replica_name(snapshot).into();
+            return if server.is_running_as(SqlRole::Primary) {
+                Err(Refusal::AlreadyPrimary(name))
+            } else {
+                Ok(())
+            };
+        }
         let member = &snapshot.view.replicas[selection.replica.index()].member;
         let member = member.as_ref().ok_or(Refusal::NoPrimary)?;
         if member.region.is_some() {
@@ -98,6 +108,10 @@ impl CommandPlan {
 
     pub(crate) fn promote(method: PromotionMethod, selection: &Selection, snapshot: &Snapshot) -> Self {
         let promise = match method {
+            _ if let Some(policy) = snapshot.view.settings.sql() => match policy.patroni {
+                Some(_) => "is to become the primary: Patroni tries a switchover",
+                None => "becomes a primary; the others follow it only if you tell them (f)",
+            },
             PromotionMethod::Hand | PromotionMethod::Sentinel => "takes itself for the primary from now on",
             PromotionMethod::Failover => "becomes the primary once it has every write",
         };

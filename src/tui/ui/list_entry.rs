@@ -1,7 +1,7 @@
 //! A line of a list, and what choosing it means.
 
 use crate::{
-    action::{MessageFault, PromotionMethod},
+    action::{AdminOrder, MessageFault, PromotionMethod},
     base::{MessageId, NodeId, PartitionId, RunPosition},
     scenario::terms::GlossaryTerm,
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
@@ -38,6 +38,7 @@ pub(crate) enum ListChoice {
     Message(MessageId),
     MessageFault(MessageId, MessageFault),
     Promotion(PromotionMethod),
+    Admin(AdminOrder),
     PartitionEdit(PartitionEdit),
     View(View),
     Layout(ClusterLayout),

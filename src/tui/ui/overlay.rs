@@ -28,6 +28,8 @@ pub(crate) enum ListKind {
     Messages,
     MessageFault,
     Promotion,
+    /// The tasks of an administrator on the selected SQL server.
+    Admin,
     /// The list stays open until the partition is complete.
     PartitionSides,
     Palette,

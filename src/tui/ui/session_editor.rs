@@ -52,7 +52,8 @@ pub(crate) fn session_entries(selection: &Selection, glyphs: &Glyphs, snapshot: 
             }
             SessionSetting::Route => {
                 let name = policy.route.name().replace('_', " ");
-                ("route", format!("{name}: {}", describe(ROUTES, policy.route)))
+                let routes = if snapshot.view.settings.sql().is_some() { SQL_ROUTES } else { ROUTES };
+                ("route", format!("{name}: {}", describe(routes, policy.route)))
             }
             SessionSetting::Place => {
                 let (here, selected) = (snapshot.replica_name(client.node), selection.replica_name(snapshot));
@@ -138,6 +139,14 @@ const ROUTES: &Choices<RoutingPolicy> = &[
     (RoutingPolicy::Nearest, "its own, or while that is down the nearest"),
     (RoutingPolicy::RoundRobin, "one replica after the other"),
     (RoutingPolicy::Random, "any replica that is up, by chance"),
+];
+/// Every route but the first leads through the balancer.
+const SQL_ROUTES: &Choices<RoutingPolicy> = &[
+    (RoutingPolicy::Fixed, "a direct connection to its own server, up or down"),
+    (RoutingPolicy::Sticky, "writes to the primary, reads to one standby while that is offered"),
+    (RoutingPolicy::Nearest, "writes to the primary, reads to the nearest standby"),
+    (RoutingPolicy::RoundRobin, "writes to the primary, reads to one standby after the other"),
+    (RoutingPolicy::Random, "writes to the primary, reads to any standby, by chance"),
 ];
 
 fn position<T: PartialEq + Copy>(choices: &Choices<T>, value: T) -> usize {

@@ -10,9 +10,10 @@ use crate::{
     base::{NodeId, describe_skew},
     check::{pluralize, run_history::RunOperation},
     lab::Snapshot,
+    protocol::sql::SqlError,
     sim::{ClientView, NodeStatus, OperationOutcome},
     terminal::paint::{ColourRole, Painter, Span, join},
-    tui::{cluster::CardSize, ui::ClusterLayout},
+    tui::{cluster::CardSize, sql_status::SqlStatus, ui::ClusterLayout},
 };
 
 use super::context::CardContext;
@@ -34,8 +35,8 @@ pub(super) fn badges(ctx: CardContext<'_>, size: CardSize) -> Vec<CardBadge> {
     let role = ctx.replica().role_label.as_ref();
     let role = role.filter(|_| !matches!(size, CardSize::Large | CardSize::Medium));
     let skew = Some(ctx.replica().skew).filter(|skew| *skew != 0 && size != CardSize::Large);
+    let role = role.map(|role| CardBadge::new(&*role.name, &*role.name));
     let badges = [
-        role.map(|role| CardBadge::new(&*role.name, &*role.name)),
         preference_badge(ctx),
         siblings_badge(ctx),
         false_suspicion_badge(ctx),
@@ -43,7 +44,18 @@ pub(super) fn badges(ctx: CardContext<'_>, size: CardSize) -> Vec<CardBadge> {
         held_back_badge(ctx),
         skew.map(|skew| CardBadge::new(format!("clock {}", describe_skew(skew)), "skewed")),
     ];
-    badges.into_iter().flatten().collect()
+    let backlog = backlog_badge(ctx).filter(|_| role.is_some());
+    let warnings = ctx.sql().into_iter().flat_map(SqlStatus::warnings);
+    let warnings = warnings.map(|[long, short]| CardBadge::new(long, short));
+    backlog.or(role).into_iter().chain(warnings).chain(badges.into_iter().flatten()).collect()
+}
+
+/// A SQL standby with writes to apply, or a primary with waiting commits. It stands in place of the role.
+fn backlog_badge(ctx: CardContext<'_>) -> Option<CardBadge> {
+    let sql = ctx.sql().filter(|sql| sql.view.applied < sql.view.received || sql.view.waiting_commits > 0)?;
+    let forms = sql.progress_forms();
+    let [.., long, short] = &forms[..] else { return None };
+    Some(CardBadge::new(long, short))
 }
 
 /// The badges of a tile. Only unusual roles have one there.
@@ -176,7 +188,7 @@ pub(super) fn describe_last_answer(
 /// The answer and its details: `: OK` and `, 2 of 3`.
 pub(crate) fn answer_text(snapshot: &Snapshot, operation: &RunOperation) -> (String, String) {
     use OperationOutcome::{
-        ClientLeft, CoordinatorCrashed, Disconnected, Found, TimedOut, Unavailable, Waited, Written,
+        ClientLeft, CoordinatorCrashed, Disconnected, Found, Sql, TimedOut, Unavailable, Waited, Written,
     };
     let has_no_leader = snapshot.view.settings.protocol.has_no_leader();
     let of = |some: usize, all: usize| format!(", {some} of {all}");
@@ -198,6 +210,7 @@ pub(crate) fn answer_text(snapshot: &Snapshot, operation: &RunOperation) -> (Str
         Some(Unavailable { required, alive }) => (": refused", of((*alive).into(), (*required).into())),
         Some(TimedOut { received, required }) => (": no answer", of((*received).into(), (*required).into())),
         Some(CoordinatorCrashed | Disconnected | ClientLeft) => (": no answer", String::new()),
+        Some(Sql(SqlError::SessionTerminated)) => (": error", String::new()),
         Some(_) => (": refused", String::new()),
     };
     (answer.into(), how)

@@ -9,7 +9,7 @@ use crate::{
     data::Version,
     lab::{ReplicaFreshness, Snapshot},
     sim::ReplicaView,
-    tui::ui::Ui,
+    tui::{sql_status::SqlStatus, ui::Ui},
 };
 
 #[derive(Clone, Copy)]
@@ -47,6 +47,11 @@ impl<'a> CardContext<'a> {
     /// True while the class is asked what this replica answers.
     pub(super) fn is_hidden(self) -> bool {
         self.snapshot.hidden_replica() == Some(self.node)
+    }
+
+    /// `None` under another protocol, and while a question covers the replica.
+    pub(super) fn sql(self) -> Option<SqlStatus<'a>> {
+        SqlStatus::of(self.node, self.snapshot).filter(|_| !self.is_hidden())
     }
 
     /// The versions of the focused key; none while they are hidden.

@@ -9,7 +9,10 @@ use crate::{
     base::{NodeId, describe_skew},
     data::Version,
     lab::{ReplicaFreshness, Snapshot},
-    protocol::primary::{ConnectionState, MemberRole},
+    protocol::{
+        primary::{ConnectionState, MemberRole},
+        sql::SqlRole,
+    },
     sim::NodeStatus,
     terminal::paint::{ColourRole, Line, Painter, Span, spans_width},
     tui::{
@@ -88,7 +91,7 @@ fn values(paint: &Painter<'_>, held: &[Arc<Version>], hidden: usize, width: usiz
 pub(super) fn state(paint: &Painter<'_>, ctx: CardContext<'_>, verbosity: Verbosity) -> Vec<Span<'static>> {
     use Verbosity::{Long, Short};
     let (view, freshness) = (ctx.replica(), ctx.freshness());
-    let (role, text) = match (OutageLabel::of(view.status), freshness, verbosity) {
+    let (role, text) = match (OutageLabel::of_replica(view), freshness, verbosity) {
         (Some(away), _, Short) => (away.role, away.large.into()),
         (Some(away), _, Long) => {
             let behind = match freshness {
@@ -220,11 +223,22 @@ pub(crate) fn summary_line(
     Line::from(spans)
 }
 
-/// `PRIMARY @240` or `replica @200 -40`: the role, the offset in the stream, and the missing bytes.
+pub(super) fn first_fitting(forms: Vec<String>, width: usize) -> Option<String> {
+    forms.into_iter().find(|text| text.width() <= width)
+}
+
+/// `PRIMARY @240` or `replica @200 -40`: the role, the offset in the stream, and the missing bytes. A SQL standby has
+/// `received 7, applied 5`.
 pub(super) fn member_line(paint: &Painter<'_>, ctx: CardContext<'_>, width: usize) -> Option<Line<'static>> {
     let name = &ctx.replica().role_label.as_ref()?.name;
     let Some(member) = &ctx.replica().member else {
-        return Some(paint.span_line(name.to_string(), ColourRole::Title));
+        let Some((sql, text)) =
+            ctx.sql().and_then(|sql| Some((sql, first_fitting(sql.progress_forms(), width)?)))
+        else {
+            return Some(paint.span_line(name.to_string(), ColourRole::Title));
+        };
+        let is_primary = sql.view.role == SqlRole::Primary;
+        return Some(paint.span_line(text, if is_primary { ColourRole::Title } else { ColourRole::Text }));
     };
     let is_primary = member.role == MemberRole::Primary;
     let behind = match member.behind {
@@ -239,12 +253,17 @@ pub(super) fn member_line(paint: &Painter<'_>, ctx: CardContext<'_>, width: usiz
     Some(paint.span_line(text, if is_primary { ColourRole::Title } else { ColourRole::Dim }))
 }
 
-/// `of ams, heard 1s ago`: the replica that it follows, and when that one last got a report from it.
+/// `of ams, heard 1s ago`: the replica that it follows, and when that one last got a report from it. A SQL standby has its
+/// monitored lag, and its primary the standbys that confirm commits.
 pub(super) fn upstream_line(
     paint: &Painter<'_>,
     ctx: CardContext<'_>,
     width: usize,
 ) -> Option<Line<'static>> {
+    if let Some(sql) = ctx.sql() {
+        let text = first_fitting(sql.lag_forms(), width).or_else(|| sql.commit_rule())?;
+        return Some(paint.span_line(paint.clip(&text, width), ColourRole::Dim));
+    }
     let member = ctx.replica().member.as_ref()?;
     let text = match member.role {
         MemberRole::Primary => format!("term {}", member.term),

@@ -292,10 +292,12 @@ impl DiagramContext<'_> {
     }
 }
 
-/// The time across the picture: a few message delays, changed by the zoom.
+/// The time across the picture: a few delays of a message or of a SQL standby, changed by the zoom.
 pub(crate) fn time_span(ui: &Ui, snapshot: &Snapshot) -> SimDuration {
     let zoom = ui.views.space_time.zoom;
     let delay = snapshot.view.links.delay.map_or(1_000_000_000, |delay| delay.0.max(1_000_000));
+    let apply = snapshot.view.settings.sql().into_iter().flat_map(|policy| &policy.apply);
+    let delay = apply.map(|apply| apply.typical().0 / 2).fold(delay, u64::max);
     let mut width = round_up(delay.saturating_mul(6).clamp(10_000_000, 3_600_000_000_000));
     for _ in 0..zoom.unsigned_abs() {
         width = if zoom > 0 { round_up(width.saturating_add(1)) } else { round_down(width) };

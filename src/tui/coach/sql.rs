@@ -1,0 +1,103 @@
+//! Advice for PostgreSQL and MariaDB: a database that is down, a missing primary, a commit that waits, a standby that follows
+//! the wrong server.
+
+use crate::{
+    lab::Snapshot,
+    protocol::sql::{
+        ProcessState, ServerPool, SqlRole,
+        policy::{EtcdReach, SqlPolicy},
+    },
+    sentences::{Advice, Tip},
+    tui::{sql_status::SqlStatus, ui::Ui},
+};
+
+use super::replication::{advise, advise_at, is_untouched, name};
+
+pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    let policy = snapshot.view.settings.sql()?;
+    let selected = SqlStatus::of(ui.selection.replica, snapshot)?;
+    let is_down = matches!(selected.view.process, ProcessState::Stopped | ProcessState::Killed);
+    if is_down && policy.patroni.is_none() {
+        return Some(advise(Tip::AdministerDatabase(name(snapshot, selected.node))));
+    }
+    let primaries = || SqlStatus::all(snapshot).filter(|server| server.is_running_as(SqlRole::Primary));
+    let offered = snapshot.run.simulation().offered(ServerPool::Primary);
+    let Some(primary) = primaries().max_by_key(|server| offered.contains(&server.node)) else {
+        return Some(about_missing_primary(policy, ui, snapshot));
+    };
+    let at_primary = |tip| advise_at(primary.node, tip, ui, snapshot);
+    let primary_name = name(snapshot, primary.node);
+    if primary.view.waiting_commits > 0 {
+        return Some(at_primary(Tip::CancelCommit(primary_name)));
+    }
+    about_partition(policy, primary, ui, snapshot)
+        .or_else(|| about_followers(primary, ui, snapshot).filter(|_| policy.patroni.is_none()))
+        .or_else(|| {
+            let is_idle = snapshot.convergence.converged() && is_untouched(snapshot);
+            (is_idle && selected.node != primary.node).then(|| at_primary(Tip::WriteThenRead(primary_name)))
+        })
+}
+
+fn about_missing_primary(policy: &SqlPolicy, ui: &Ui, snapshot: &Snapshot) -> Advice {
+    let is_coming = |server: SqlStatus<'_>| match server.view.role {
+        SqlRole::Promoting(_) => server.is_running(),
+        SqlRole::Primary => matches!(server.view.process, ProcessState::Starting(_)),
+        SqlRole::Standby => false,
+    };
+    let best = best_standby(SqlStatus::all(snapshot));
+    match best {
+        _ if policy.patroni.is_some() => advise(Tip::AwaitPatroni),
+        Some(best) if !SqlStatus::all(snapshot).any(is_coming) => {
+            advise_at(best.node, Tip::Promote, ui, snapshot)
+        }
+        _ => advise(Tip::RunUntilAgreed),
+    }
+}
+
+/// The first of the running standbys that have received most.
+fn best_standby<'a>(servers: impl Iterator<Item = SqlStatus<'a>>) -> Option<SqlStatus<'a>> {
+    let standbys = servers.filter(|server| server.is_running_as(SqlRole::Standby));
+    standbys.min_by_key(|server| std::cmp::Reverse(server.view.received))
+}
+
+/// Only the side of the primary takes writes, unless a server beyond the partition is promoted.
+fn about_partition(
+    policy: &SqlPolicy,
+    primary: SqlStatus<'_>,
+    ui: &Ui,
+    snapshot: &Snapshot,
+) -> Option<Advice> {
+    let side = snapshot.view.sides.iter().find(|side| side.contains(&primary.node))?;
+    let beyond = || SqlStatus::all(snapshot).filter(|server| !side.contains(&server.node));
+    let far = name(snapshot, beyond().next()?.node);
+    if beyond().any(|server| server.view.role != SqlRole::Standby) || !snapshot.convergence.converged() {
+        return Some(advise(Tip::Heal));
+    }
+    let (old, is_alone) = (name(snapshot, primary.node), side.len() == 1 && beyond().nth(1).is_some());
+    let (node, tip) = match (policy.patroni, best_standby(beyond()).filter(|_| is_alone)) {
+        (None, Some(best)) => (best.node, Tip::PromoteBeyond(old)),
+        (Some(rules), Some(_)) if rules.etcd == EtcdReach::MajoritySide => {
+            (primary.node, Tip::WriteAtIsolated(old))
+        }
+        _ => (primary.node, Tip::WriteWithMajority { primary: old, far }),
+    };
+    Some(advise_at(node, tip, ui, snapshot))
+}
+
+/// A running server that does not follow the primary, or cannot; the selected one first.
+fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    let is_astray = |server: &SqlStatus<'_>| {
+        server.node != primary.node
+            && server.is_running()
+            && !matches!(server.view.role, SqlRole::Promoting(_))
+            && (server.view.follows != Some(primary.node) || server.view.fault.is_some())
+    };
+    let astray = SqlStatus::all(snapshot).filter(is_astray);
+    let server = astray.min_by_key(|server| server.node != ui.selection.replica)?;
+    let (own, primary) = (name(snapshot, server.node), name(snapshot, primary.node));
+    let tip = match server.view.fault {
+        Some(_) => Tip::ReplaceData { server: own, primary },
+        None => Tip::Follow { server: own, primary },
+    };
+    Some(advise_at(server.node, tip, ui, snapshot))
+}

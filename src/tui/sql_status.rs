@@ -1,0 +1,253 @@
+//! The state of a SQL server in words, for its card, the inspector and `--linear`. Monitoring figures stand as operators see
+//! them, wrong where they are wrong.
+
+use crate::{
+    base::{NodeId, SimDuration},
+    check::pluralize,
+    lab::Snapshot,
+    protocol::sql::{
+        ApplyState, ProcessState, ReceiverState, ReplicationFault, ServerPool, SqlRole, policy::SqlPolicy,
+    },
+    sentences::fault_text,
+    sim::{MonitoredLag, NodeStatus, PatroniStatus, SqlServerView},
+    terminal::paint::join,
+};
+
+/// The inspector names at most this many writes that wait to be applied.
+const MAX_NAMED_WRITES: usize = 4;
+
+#[derive(Clone, Copy)]
+pub(super) struct SqlStatus<'a> {
+    pub(super) node: NodeId,
+    pub(super) view: &'a SqlServerView,
+    policy: &'a SqlPolicy,
+    snapshot: &'a Snapshot,
+}
+
+impl<'a> SqlStatus<'a> {
+    /// `None` under another protocol.
+    pub(super) fn of(node: NodeId, snapshot: &'a Snapshot) -> Option<Self> {
+        let view = snapshot.view.replicas.get(node.index())?.sql.as_ref()?;
+        Some(Self { node, view, policy: snapshot.view.settings.sql()?, snapshot })
+    }
+
+    /// Empty under another protocol.
+    pub(super) fn all(snapshot: &'a Snapshot) -> impl Iterator<Item = Self> {
+        (0..snapshot.view.replicas.len()).map_while(|index| Self::of(NodeId::at(index), snapshot))
+    }
+
+    fn host(self) -> NodeStatus {
+        self.snapshot.view.replicas[self.node.index()].status
+    }
+
+    /// True if the host is up and its database answers.
+    pub(super) fn is_running(self) -> bool {
+        self.host() == NodeStatus::Up && self.view.process == ProcessState::Running
+    }
+
+    pub(super) fn is_running_as(self, role: SqlRole) -> bool {
+        self.is_running() && self.view.role == role
+    }
+
+    /// True if it has received writes, and nothing but time keeps it from applying them.
+    pub(super) fn is_applying(self) -> bool {
+        self.is_running_as(SqlRole::Standby)
+            && self.view.apply == ApplyState::Running
+            && !self.view.hidden.is_empty()
+    }
+
+    /// The state of its log, the longest form first. Empty for a primary without a waiting commit.
+    pub(super) fn progress_forms(self) -> Vec<String> {
+        let SqlServerView { received, applied, waiting_commits, .. } = *self.view;
+        match self.view.role {
+            SqlRole::Standby => vec![
+                format!("{}: received {received}, applied {applied}", self.policy.follower_name()),
+                format!("received {received}, applied {applied}"),
+                format!("applied {applied} of {received}"),
+                format!("applied {applied}/{received}"),
+            ],
+            SqlRole::Primary if waiting_commits > 0 && self.host() != NodeStatus::Crashed => {
+                let verb = if waiting_commits == 1 { "waits" } else { "wait" };
+                let commits = pluralize(waiting_commits as u64, "commit");
+                vec![format!("PRIMARY, {commits} {verb}"), format!("PRIMARY, {waiting_commits} {verb}")]
+            }
+            SqlRole::Primary | SqlRole::Promoting(_) => Vec::new(),
+        }
+    }
+
+    /// A standby's lag as operators see it, the longest form first. PostgreSQL's primary reports it. MariaDB's replica does so
+    /// itself, and only while it runs.
+    pub(super) fn lag_forms(self) -> Vec<String> {
+        let is_postgres = self.policy.is_postgres();
+        let Some(lag) = self.view.monitored_lag.filter(|_| is_postgres || self.is_running()) else {
+            return Vec::new();
+        };
+        let (names, figure) = match lag {
+            MonitoredLag::Unknown if is_postgres => {
+                return ["not in pg_stat_replication", "replay_lag ?", "lag ?"].map(String::from).into();
+            }
+            MonitoredLag::Of(lag) if is_postgres => (["replay_lag", "lag"], rounded(lag)),
+            MonitoredLag::Idle if is_postgres => (["replay_lag", "lag"], "NULL".to_owned()),
+            MonitoredLag::Of(lag) => (["Seconds_Behind_Master:", "SBM"], whole_seconds(lag).to_string()),
+            MonitoredLag::Idle | MonitoredLag::Unknown => {
+                (["Seconds_Behind_Master:", "SBM"], "NULL".to_owned())
+            }
+        };
+        names.map(|name| format!("{name} {figure}")).into()
+    }
+
+    /// Whom the commits of a running primary wait for.
+    pub(super) fn commit_rule(self) -> Option<String> {
+        let standbys = join(self.view.synchronous.iter().map(|node| self.snapshot.replica_name(*node)), " ");
+        self.is_running_as(SqlRole::Primary).then(|| match self.policy.synchronous_standbys() {
+            0 => "asynchronous".to_owned(),
+            _ if self.view.is_semi_sync_suspended => "fell back to asynchronous".to_owned(),
+            _ if !self.policy.is_postgres() => "semi-synchronous".to_owned(),
+            _ if standbys.is_empty() => "no synchronous standby".to_owned(),
+            _ => format!("synchronous: {standbys}"),
+        })
+    }
+
+    /// What is unusual about it, each in a long and a short form; the most important first.
+    pub(super) fn warnings(self) -> Vec<[String; 2]> {
+        let forms = |long: &str, short: &str| [long.to_owned(), short.to_owned()];
+        let patroni = self.view.patroni.filter(|_| self.host() == NodeStatus::Up).and_then(|it| match it {
+            PatroniStatus::Down => Some(forms("Patroni is down", "no Patroni")),
+            PatroniStatus::WithoutEtcd => Some(forms("no etcd", "no etcd")),
+            PatroniStatus::Leader => Some(forms("leader lock", "lock")),
+            PatroniStatus::Member => None,
+        });
+        let is_suspended = self.is_running_as(SqlRole::Primary) && self.view.is_semi_sync_suspended;
+        let semi_sync = is_suspended.then(|| forms("semi-sync gave up", "async"));
+        [self.obstacle(), semi_sync, patroni].into_iter().flatten().collect()
+    }
+
+    /// What keeps a running standby from getting the writes of the only primary.
+    fn obstacle(self) -> Option<[String; 2]> {
+        let forms = |long: &str, short: &str| Some([long.to_owned(), short.to_owned()]);
+        let view = self.is_running_as(SqlRole::Standby).then_some(self.view)?;
+        let Some(upstream) = view.follows else { return forms("follows nobody", "follows nobody") };
+        let is_rival = |other: Self| other.node != upstream && other.is_running_as(SqlRole::Primary);
+        match (view.fault, view.apply, view.receiver) {
+            (Some(fault), ..) if !self.policy.is_postgres() => {
+                let code = fault.mariadb_code();
+                forms(&format!("stopped: error {code}"), &format!("error {code}"))
+            }
+            (Some(ReplicationFault::LogRemoved), ..) => forms("needs removed log", "stuck"),
+            (Some(_), ..) => forms("cannot follow", "stuck"),
+            (_, ApplyState::Paused, _) => forms("apply paused", "paused"),
+            (_, ApplyState::BlockedByQuery, _) => forms("a query blocks it", "blocked"),
+            (.., ReceiverState::Paused) => forms("receiver paused", "paused"),
+            _ if Self::all(self.snapshot).any(is_rival) => {
+                let name = self.snapshot.replica_name(upstream);
+                forms(&format!("follows {name}"), &format!("of {name}"))
+            }
+            (.., ReceiverState::Streaming) => None,
+            _ => forms("not connected", "no link"),
+        }
+    }
+
+    /// Everything about it, as the names and texts of fields.
+    pub(super) fn fields(self) -> Vec<(&'static str, String)> {
+        let is_covered = self.snapshot.hidden_replica() == Some(self.node);
+        let names = self.snapshot.run.simulation().names();
+        let fields = [
+            ("role", Some(self.role())),
+            ("log", (!is_covered).then(|| self.log())),
+            ("link", self.link()),
+            ("error", self.view.fault.map(|fault| fault_text(fault, &names))),
+            ("reported", self.lag_forms().into_iter().next()),
+            ("commits", self.commits()),
+            ("Patroni", self.patroni().map(str::to_owned)),
+            ("balancer", Some(self.pools().to_owned())),
+        ];
+        fields.into_iter().filter_map(|(name, text)| Some((name, text?))).collect()
+    }
+
+    fn role(self) -> String {
+        let is_alive = self.host() != NodeStatus::Crashed && self.view.process == ProcessState::Running;
+        match self.view.role {
+            SqlRole::Primary if is_alive => "primary".to_owned(),
+            SqlRole::Primary => "was primary".to_owned(),
+            SqlRole::Promoting(_) => "becomes a primary".to_owned(),
+            SqlRole::Standby => {
+                let upstream = self.view.follows.map_or("nobody", |node| self.snapshot.replica_name(node));
+                format!("{}, follows {upstream}", self.policy.follower_name())
+            }
+        }
+    }
+
+    fn log(self) -> String {
+        let SqlServerView { received, applied, ref hidden, .. } = *self.view;
+        let more = if hidden.len() > MAX_NAMED_WRITES { " and more" } else { "" };
+        let writes = join(hidden.iter().take(MAX_NAMED_WRITES).map(|(_, write)| write), " ");
+        let hidden =
+            if hidden.is_empty() { String::new() } else { format!("; readers do not see {writes}{more}") };
+        let state = match self.view.apply {
+            ApplyState::Paused => "; applying is paused",
+            ApplyState::BlockedByQuery => "; a long query blocks applying",
+            ApplyState::Running | ApplyState::Ahead | ApplyState::Failed(_) => "",
+        };
+        match self.view.role {
+            SqlRole::Primary => format!("{}{hidden}", pluralize(received, "write")),
+            SqlRole::Promoting(_) | SqlRole::Standby => {
+                format!("received {received}, applied {applied}{hidden}{state}")
+            }
+        }
+    }
+
+    /// As the standby believes: a partition ends no connection before a timeout does.
+    fn link(self) -> Option<String> {
+        let state = match self.view.receiver {
+            ReceiverState::Streaming => "connected, as far as it knows",
+            ReceiverState::Connecting => "it tries to connect",
+            ReceiverState::Resting => "not connected; it will try again",
+            ReceiverState::Paused => "the user has stopped its receiver",
+            ReceiverState::Idle => "not connected; it does not try",
+        };
+        self.is_running_as(SqlRole::Standby).then(|| state.to_owned())
+    }
+
+    fn commits(self) -> Option<String> {
+        let rule = self.commit_rule()?;
+        Some(match self.view.waiting_commits {
+            0 => rule,
+            1 => format!("{rule}; 1 waits"),
+            count => format!("{rule}; {count} wait"),
+        })
+    }
+
+    fn patroni(self) -> Option<&'static str> {
+        self.view.patroni.map(|status| match status {
+            _ if self.host() == NodeStatus::Crashed => "down",
+            PatroniStatus::Down => "down",
+            PatroniStatus::Member => "runs, without the leader lock",
+            PatroniStatus::Leader => "believes that it holds the leader lock",
+            PatroniStatus::WithoutEtcd => "does not reach etcd",
+        })
+    }
+
+    fn pools(self) -> &'static str {
+        let is_in = |pool| self.snapshot.run.simulation().offered(pool).contains(&self.node);
+        match (is_in(ServerPool::Primary), is_in(ServerPool::Replica)) {
+            (true, true) => "in the pools for writes and for reads",
+            (true, false) => "in the pool for writes",
+            (false, true) => "in the pool for reads",
+            (false, false) => "in no pool",
+        }
+    }
+}
+
+fn whole_seconds(span: SimDuration) -> u64 {
+    span.0 / SimDuration::secs(1).0
+}
+
+/// In at most four columns below 1000 s, so that it fits on the edge of a card.
+fn rounded(lag: SimDuration) -> String {
+    match lag.0 / SimDuration::millis(1).0 {
+        0 => "<1ms".to_owned(),
+        millis @ 1..100 => format!("{millis}ms"),
+        millis @ 100..10_000 => format!("{}.{}s", millis / 1_000, millis % 1_000 / 100),
+        _ => format!("{}s", whole_seconds(lag)),
+    }
+}
