@@ -69,7 +69,7 @@ impl<'a> SqlStatus<'a> {
             SqlRole::Primary if waiting_commits > 0 && self.host() != NodeStatus::Crashed => {
                 let verb = if waiting_commits == 1 { "waits" } else { "wait" };
                 let commits = pluralize(waiting_commits as u64, "commit");
-                vec![format!("PRIMARY, {commits} {verb}"), format!("PRIMARY, {waiting_commits} {verb}")]
+                vec![format!("PRIMARY {commits} {verb}"), format!("PRIMARY, {waiting_commits} {verb}")]
             }
             SqlRole::Primary | SqlRole::Promoting(_) => Vec::new(),
         }

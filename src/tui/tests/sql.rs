@@ -58,7 +58,7 @@ fn the_reported_lag_stays_wrong_for_the_first_minute_of_a_partition() {
 fn a_waiting_commit_stands_on_the_card_and_can_be_cancelled() {
     let mut stage = stage("postgres-standby-ahead");
     advises(&mut stage, "2z1w|", "f: cancel the commit that waits at db1");
-    card_shows(&mut stage, 1, &["PRIMARY, 1 wait", "open"]);
+    card_shows(&mut stage, 1, &["PRIMARY 1 commit waits", "open"]);
     assert!(stage.text(200, 55).contains("synchronous: db2; 1 waits"));
     stage.keys("f⏎");
     card_shows(&mut stage, 1, &["alice: OK"]);
