@@ -198,6 +198,7 @@ impl Laboratory {
         self.replay.is_none()
             && !self.timeline.is_in_past()
             && self.run_until.is_none()
+            && !self.timeline.simulation().has_lag_report_in_flight()
             && quiescence::is_quiescent(&self.timeline)
     }
 

@@ -145,6 +145,15 @@ impl Simulation {
         oldest.is_some_and(|commit| report.confirmed(policy) >= commit.position)
     }
 
+    /// True while a standby's report is on its way that gives its primary a new `replay_lag`.
+    pub fn has_lag_report_in_flight(&self) -> bool {
+        let reports_lag = |message: &NetworkMessage| {
+            let ProtocolMessage::Sql(contents) = &message.body else { return false };
+            matches!(contents.body, SqlMessageBody::Status { report: Some(it), .. } if it.lag_since.is_some())
+        };
+        self.settings().sql().is_some() && self.arrivals().any(|(_, message)| reports_lag(message))
+    }
+
     /// `None` on a primary, and under another protocol.
     pub fn monitored_lag(&self, node: NodeId) -> Option<MonitoredLag> {
         let server = self.sql_server(node).filter(|server| server.role != SqlRole::Primary)?;

@@ -8,6 +8,9 @@ use crate::{
     tui::ui::{QuestionResult, SummaryPage, Ui},
 };
 
+/// Names of lessons up to this width stand in one column on every screen.
+const MIN_NAME_WIDTH: usize = 12;
+
 /// Draws the page over the picture, from the second row on.
 pub(crate) fn draw_summary_page(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
     let lesson = match (&ui.summary_page, &snapshot.scenario.lesson) {
@@ -68,10 +71,14 @@ fn draw_empty_page(paint: &mut Painter<'_>, area: Rect, title: &str) -> Rect {
 /// Each rule in full if all of them fit, else its first sentence.
 fn draw_course_page(paint: &mut Painter<'_>, area: Rect, rules: &[(String, String)]) {
     let page = draw_empty_page(paint, area, "The rules of the course");
-    let name_width = rules.iter().map(|(name, _)| name.chars().count() + 2).max().unwrap_or(0);
-    let text_width = page.width.saturating_sub(cells(name_width));
+    let width_of = |name: &str| name.chars().count() + 2;
+    // A name that takes more than a sixth of the page indents only its own rule.
+    let widths = rules.iter().map(|(name, _)| width_of(name));
+    let column = widths.filter(|width| *width <= usize::from(page.width / 6).max(MIN_NAME_WIDTH)).max();
     let lines_of = |shorten: fn(&str) -> &str| -> Vec<Line<'_>> {
         let lines = |(name, rule): &(String, String)| {
+            let name_width = width_of(name).max(column.unwrap_or(0));
+            let text_width = page.width.saturating_sub(cells(name_width));
             let head = paint.span(format!("{name:<name_width$}"), ColourRole::Dim);
             paint.hanging_lines(&head, wrap(shorten(rule), text_width), ColourRole::Text)
         };
