@@ -354,6 +354,11 @@ impl SqlServer {
             bound.is_none_or(|bound| lag(self.replay.applied, self.patroni.known_position, policy) <= bound);
         let is_standby =
             self.role == SqlRole::Standby && self.is_running() && self.patroni.round_at.is_some();
-        [self.patroni.holds_lock, is_standby && is_near]
+        // In a switchover the old primary has the lock until its database has stopped (P2).
+        let is_handing_over = self.role == SqlRole::Primary
+            && matches!(self.process, ProcessState::Stopping(_))
+            && self.patroni.round_at.is_some()
+            && self.patroni.etcd_lost_at.is_none();
+        [self.patroni.holds_lock || is_handing_over, is_standby && is_near]
     }
 }
