@@ -1,6 +1,6 @@
 //! The sections `postgres` and `mariadb` of a preset.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
@@ -28,8 +28,9 @@ use patroni_config::{FailoverManager, PatroniConfig};
 
 /// The measured time of a healthy standby to apply a commit, as percent and microseconds (PostgreSQL 9, 10).
 const POSTGRES_APPLY: [(u32, u64); 5] = [(0, 10), (90, 100), (97, 1_000), (99, 5_000), (100, 20_000)];
-/// MariaDB 15.
-const MARIADB_APPLY: [(u32, u64); 5] = [(0, 50), (50, 300), (90, 900), (99, 22_000), (100, 30_000)];
+/// MariaDB 15: two of three first reads are stale, one of seven after a semi-synchronous commit.
+const MARIADB_APPLY: [(u32, u64); 6] =
+    [(0, 20), (36, 100), (85, 300), (95, 900), (99, 22_000), (100, 30_000)];
 
 /// A section with the settings of both databases, and its own between them.
 macro_rules! sql_section {
@@ -147,13 +148,14 @@ impl SqlPolicy {
     /// The defaults of `dialect` on `count` servers.
     pub fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> Self {
         let is_postgres = dialect == SqlDialect::Postgres;
-        let points = if is_postgres { POSTGRES_APPLY } else { MARIADB_APPLY };
-        let points =
-            points.map(|(percent, micros)| (Probability::percent(percent), SimDuration::micros(micros)));
+        let points: &[_] = if is_postgres { &POSTGRES_APPLY } else { &MARIADB_APPLY };
+        let points = points
+            .iter()
+            .map(|&(percent, micros)| (Probability::percent(percent), SimDuration::micros(micros)));
         Self {
             dialect,
             servers: ReplicaSet { members: (0..count).map(NodeId::at).collect(), initial_primary: primary },
-            apply: vec![LatencyDistribution::Quantiles(Arc::new(points)); count],
+            apply: vec![LatencyDistribution::Quantiles(points.collect()); count],
             receiver_timeout: SimDuration::secs(60),
             connect_retry: SimDuration::secs(if is_postgres { 5 } else { 60 }),
             synchronous_commit: SynchronousCommit::On,
