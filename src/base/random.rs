@@ -49,6 +49,8 @@ pub enum RandomPurpose {
     /// When the process of a commit runs again.
     WriterWakeUp,
     HealthCheckPhase,
+    /// Whether a busy primary dies with log that it has not sent.
+    UnsentLog,
     /// Trial runs for a prediction; never the run itself.
     Prediction = 80,
 }

@@ -11,7 +11,7 @@ use super::{
     replica::{CommitState, CopyKind, ReplayState},
 };
 use crate::{
-    base::{NodeId, SimDuration},
+    base::{NodeId, Probability, RandomPurpose, SimDuration},
     protocol::{OperationOutcome, in_order::replace_all, primary::DiscardReason},
 };
 
@@ -24,6 +24,10 @@ const PROMOTION: SimDuration = SimDuration::millis(150);
 const COPY_TIME: SimDuration = SimDuration::secs(2);
 /// Without `wal_keep_size`, a primary has dropped the last common checkpoint after this many bytes (PostgreSQL 32).
 const REWIND_REACH: u64 = 80_000_000;
+/// A primary is under load if it has written this many entries in this time.
+const HIGH_LOAD: (u64, SimDuration) = (20, SimDuration::millis(100));
+/// A primary that was killed under load had log that no standby had in 14 of 20 runs (PostgreSQL 31).
+const UNSENT_LOG_PERCENT: u32 = 70;
 
 impl SqlServer {
     /// Starts a database that is down.
@@ -84,9 +88,22 @@ impl SqlServer {
             ctx.reply(op, OperationOutcome::CoordinatorCrashed);
         }
         if self.role == SqlRole::Primary {
+            let has_unsent_log = ctx.policy.is_postgres() && self.has_unsent_log(ctx);
             self.lose_unflushed(ctx);
+            if has_unsent_log {
+                self.append(LogRecord::Note, ctx);
+            }
         }
         self.halt(ProcessState::Killed, ctx);
+    }
+
+    /// True if the primary dies between writing a record and sending it. That happens only under load.
+    fn has_unsent_log(&self, ctx: &SqlContext) -> bool {
+        let ((count, span), end) = (HIGH_LOAD, self.log.end());
+        let earlier =
+            end.entries.checked_sub(count).and_then(|entries| self.log.next(SqlPosition { entries, ..end }));
+        earlier.is_some_and(|entry| ctx.now.since(entry.written_at) <= span)
+            && ctx.draws(RandomPurpose::UnsentLog, end.writes).hits(Probability::percent(UNSENT_LOG_PERCENT))
     }
 
     /// The process ends, and with it all its connections and pauses.
