@@ -51,6 +51,8 @@ pub enum RandomPurpose {
     HealthCheckPhase,
     /// Whether a busy primary dies with log that it has not sent.
     UnsentLog,
+    /// How many writes fit into the send buffer of a connection.
+    SendBuffer,
     /// Trial runs for a prediction; never the run itself.
     Prediction = 80,
 }

@@ -11,7 +11,7 @@ use super::{
     policy::{RejoinMode, SemiSyncMode},
     replica::{CommitStage, StandbyLink},
 };
-use crate::base::{NodeId, SimDuration, SimTime};
+use crate::base::{NodeId, RandomPurpose, SimDuration, SimTime};
 
 /// Linux's shortest retransmission timeout, as measured on a LAN, without the round trip.
 const MIN_RTO: SimDuration = SimDuration::millis(208);
@@ -19,7 +19,8 @@ const MIN_RTO: SimDuration = SimDuration::millis(208);
 const MAX_RTO: SimDuration = SimDuration::secs(120);
 /// Linux: `tcp_retries2`.
 const MAX_RETRIES: u32 = 15;
-/// The small writes that filled MariaDB's send buffer in the measured runs (MariaDB 5).
+/// MariaDB's send buffer holds this many small writes, or up to twice as many. In two of nine measured runs it was full
+/// before 3,600 (MariaDB 5).
 const SEND_BUFFER_WRITES: u64 = 3_000;
 /// MariaDB: `net_write_timeout`.
 const WRITE_TIMEOUT: SimDuration = SimDuration::secs(60);
@@ -139,7 +140,7 @@ impl SqlServer {
                 self.send_packet(index, end, ctx);
             } else if !ctx.policy.is_postgres()
                 && link.blocked_since.is_none()
-                && end.writes.saturating_sub(link.sent.writes) >= SEND_BUFFER_WRITES
+                && is_buffer_full(link, end, ctx)
             {
                 link.blocked_since = Some(ctx.now);
                 self.schedule_link_check(index, ctx);
@@ -258,6 +259,12 @@ impl SqlServer {
         }
         self.stream(ctx);
     }
+}
+
+/// True if the log up to `end` does not fit into the send buffer of a stalled connection.
+fn is_buffer_full(link: &StandbyLink, end: SqlPosition, ctx: &SqlContext) -> bool {
+    let extra = || ctx.draws(RandomPurpose::SendBuffer, link.sent.writes).below(SEND_BUFFER_WRITES);
+    end.writes.checked_sub(link.sent.writes + SEND_BUFFER_WRITES).is_some_and(|excess| excess >= extra())
 }
 
 /// When the sender gives a connection up. MariaDB's does so only if it cannot write.
