@@ -19,6 +19,8 @@ use crate::{
 const CHECK_INTERVAL: SimDuration = SimDuration::secs(3);
 const RISE: u8 = 2;
 const FALL: u8 = 3;
+/// HAProxy gives a silent server up after this time: `retries 2`, `timeout connect 4s` (P2).
+const CONNECT_TIMEOUT: SimDuration = SimDuration::millis(12_500);
 const POOLS: [ServerPool; 2] = [ServerPool::Primary, ServerPool::Replica];
 
 /// The balancer's opinion of one server in one pool.
@@ -128,6 +130,20 @@ impl Simulation {
         Some(self.choose_standby(client, route, &standbys))
     }
 
+    /// How long the balancer tries in vain to connect, if it has sent `request` to a host that is gone.
+    pub(super) fn connect_timeout(&self, request: &ClientOperation, node: NodeId) -> Option<SimDuration> {
+        let is_balanced = || {
+            request.node.is_none()
+                && self.clients[request.client.index()].policy.effective_route() != RoutingPolicy::Fixed
+        };
+        (self.is_host_gone(node) && is_balanced()).then_some(CONNECT_TIMEOUT)
+    }
+
+    /// Under Patroni a crash takes the whole host.
+    fn is_host_gone(&self, node: NodeId) -> bool {
+        !self.health_checks.is_empty() && self.status(node) == NodeStatus::Crashed
+    }
+
     fn choose_standby(&mut self, client: ClientId, route: RoutingPolicy, standbys: &[NodeId]) -> NodeId {
         let state = &mut self.clients[client.index()];
         let (home, turn) = (state.node, state.routing_turn);
@@ -166,12 +182,12 @@ impl Simulation {
         if waits { position } else { 0 }
     }
 
-    /// The answer of a kernel whose SQL server does not run. Under Patroni a crash takes the whole host.
+    /// The answer of a kernel whose SQL server does not run.
     pub(super) fn send_kernel_reply(&mut self, message: &NetworkMessage) {
         let ProtocolMessage::Sql(body) = &message.body else { return };
-        let status = self.status(message.to);
-        let is_host_gone = status == NodeStatus::Crashed && !self.health_checks.is_empty();
-        if let Some(reply) = body.kernel_reply(status).filter(|_| !is_host_gone) {
+        if let Some(reply) =
+            body.kernel_reply(self.status(message.to)).filter(|_| !self.is_host_gone(message.to))
+        {
             self.send((message.to, message.from), Box::new(reply).into(), message.cause);
         }
     }

@@ -82,6 +82,7 @@ impl Simulation {
             .unwrap_or_else(|| self.clients[client.index()].level(&request.action, &self.settings));
         let block_for = self.block_for(level, node);
         let required = self.settings.protocol.required(block_for.count, &request, node);
+        let connect_timeout = self.connect_timeout(&request, node);
         let action = SharedOperation::from(request.action);
         self.record_with(|| EventKind::Asked {
             op,
@@ -117,10 +118,13 @@ impl Simulation {
             version: None,
         };
         let timeout = state.timeout.unwrap_or(self.settings.timeout);
+        let timeout = connect_timeout.map_or(timeout, |limit| limit.min(timeout));
         let deadline = self.now + timeout + wait.map_or(SimDuration::ZERO, |wait| wait.timeout);
         let has_deadline = open.has_deadline();
         self.open.insert(op, open);
-        self.send_to_coordinator(op);
+        if connect_timeout.is_none() {
+            self.send_to_coordinator(op);
+        }
         if has_deadline && self.open.contains(op) {
             self.queue.push(deadline, ScheduledEvent::Timeout(op));
         }
