@@ -1,0 +1,432 @@
+//! Three SQL servers on a LAN, driven by commands. Times are in seconds.
+
+use std::{collections::BTreeMap, fmt::Debug, ops::RangeInclusive, sync::Arc, time::Duration};
+
+use laggard::{
+    action::{
+        AdminOrder, AdminTask, CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault,
+        PromotionMethod,
+    },
+    base::{ClientId, KeyId, NodeId, OperationId, Seed, SimDuration, SimTime},
+    data::{KeyState, Value},
+    net::PartitionShape,
+    protocol::{
+        MessageKind, OperationOutcome,
+        primary::ReplicationEvent,
+        sql::{SqlEvent, quiescence::SqlServerView},
+    },
+    scenario::{Scenario, problem::RenderStyle},
+    sim::{EventKind, Fact, Simulation},
+};
+
+pub(crate) const DB1: NodeId = NodeId(0);
+pub(crate) const DB2: NodeId = NodeId(1);
+pub(crate) const DB3: NodeId = NodeId(2);
+pub(crate) const SERVERS: [NodeId; 3] = [DB1, DB2, DB3];
+
+/// This client waits for an hour.
+pub(crate) const PATIENT: ClientId = ClientId(0);
+/// This client waits for 5 s.
+pub(crate) const IMPATIENT: ClientId = ClientId(1);
+/// The balancer chooses this client's standby by lot.
+pub(crate) const BALANCED: ClientId = ClientId(2);
+
+/// Two of the network's delays. A simulated client stands beside its server, so a test adds this time itself.
+pub(crate) const ROUND_TRIP: f64 = 0.000_2;
+
+pub(crate) fn seconds(nanos: u64) -> f64 {
+    Duration::from_nanos(nanos).as_secs_f64()
+}
+
+pub(crate) fn duration(seconds: f64) -> SimDuration {
+    SimDuration(Duration::from_secs_f64(seconds).as_nanos().try_into().expect("a short time"))
+}
+
+#[track_caller]
+pub(crate) fn assert_within<T: PartialOrd + Debug>(value: T, range: RangeInclusive<T>) {
+    assert_all_within(&[value], range);
+}
+
+#[track_caller]
+pub(crate) fn assert_all_within<T: PartialOrd + Debug>(values: &[T], range: RangeInclusive<T>) {
+    let (least, most) = range.into_inner();
+    let is_within = |value: &T| least <= *value && *value <= most;
+    assert!(!values.is_empty() && values.iter().all(is_within), "{values:?} is not in {least:?}..={most:?}");
+}
+
+/// The results of `run` for twelve seeds.
+pub(crate) fn over_seeds<T>(run: impl FnMut(u64) -> T) -> Vec<T> {
+    (1..=12).map(run).collect()
+}
+
+pub(crate) fn largest(values: &[f64]) -> f64 {
+    values.iter().copied().fold(0.0, f64::max)
+}
+
+/// The percentage of 2,000 trials that return true.
+pub(crate) fn percentage(mut trial: impl FnMut() -> bool) -> f64 {
+    (0..2_000).map(|_| f64::from(trial())).sum::<f64>() / 20.0
+}
+
+/// A write that a client has submitted. Each has a greater value than the one before.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct SubmittedWrite {
+    pub(crate) op: OperationId,
+    pub(crate) row: KeyId,
+    pub(crate) value: i64,
+    pub(crate) at: f64,
+    /// `None`: through the balancer.
+    pub(crate) server: Option<NodeId>,
+}
+
+/// A client that inserts a new row at a fixed interval, whatever became of the last.
+struct SteadyWriter {
+    server: Option<NodeId>,
+    interval: SimDuration,
+    next: SimTime,
+}
+
+pub(crate) struct TestCluster {
+    pub(crate) run: Simulation,
+    pub(crate) writes: Vec<SubmittedWrite>,
+    /// The time and the sender of each request to connect, and of each answer to one.
+    pub(crate) handshakes: Vec<(f64, NodeId)>,
+    writers: Vec<SteadyWriter>,
+    answers: BTreeMap<OperationId, (f64, OperationOutcome)>,
+    events: Vec<(f64, NodeId, SqlEvent)>,
+}
+
+fn number(held: &KeyState) -> Option<i64> {
+    held.versions().iter().find_map(|it| if let Value::Number(value) = it.value { Some(value) } else { None })
+}
+
+/// Commands.
+impl TestCluster {
+    /// `settings` are the entries of the system's section, as in a YAML map on one line. `db1` is the primary.
+    pub(crate) fn new(system: &str, settings: &str, seed: u64) -> Self {
+        let yaml = format!(
+            "title: A rule\nsystem: {system}\nnetwork: {{latency: 0.1ms}}\n\
+             cluster: {{replicas: [db1, db2, db3], replication: {{{system}: {{{settings}}}}}}}\n\
+             clients: [{{name: patient, timeout: 1h}}, {{name: impatient, timeout: 5s}}, \
+             {{name: balanced, timeout: 1h, route: random}}]\n"
+        );
+        let scenario = Scenario::from_text("rule.yaml", yaml.as_bytes())
+            .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
+        Self {
+            run: Simulation::new(Arc::new(scenario), Seed(seed)),
+            writes: Vec::new(),
+            handshakes: Vec::new(),
+            writers: Vec::new(),
+            answers: BTreeMap::new(),
+            events: Vec::new(),
+        }
+    }
+
+    fn record(&mut self, facts: Vec<Fact>) {
+        for Fact { at, kind } in facts {
+            let at = seconds(at.at.0);
+            match kind {
+                EventKind::Answered { op, outcome } => {
+                    assert!(self.answers.insert(op, (at, outcome)).is_none(), "a second answer");
+                }
+                EventKind::Replication { node, news: ReplicationEvent::Sql(event) } => {
+                    self.events.push((at, node, event));
+                }
+                EventKind::Sent { from, kind: MessageKind::Connect, .. } => self.handshakes.push((at, from)),
+                _ => {}
+            }
+        }
+    }
+
+    #[track_caller]
+    pub(crate) fn apply(&mut self, command: &Command) {
+        let mut facts = Vec::new();
+        self.run.apply(command, &mut facts).expect("a possible command");
+        self.record(facts);
+    }
+
+    #[track_caller]
+    pub(crate) fn fault(&mut self, fault: NodeFault, server: NodeId) {
+        self.apply(&Command::Fault(fault, server));
+    }
+
+    #[track_caller]
+    pub(crate) fn admin(&mut self, server: NodeId, task: AdminTask) {
+        self.apply(&Command::Admin(server, task.into()));
+    }
+
+    /// `follow`, `rewind` or `copy`.
+    #[track_caller]
+    pub(crate) fn repoint(&mut self, server: NodeId, task: AdminTask, primary: NodeId) {
+        self.apply(&Command::Admin(server, AdminOrder { primary: Some(primary), ..task.into() }));
+    }
+
+    #[track_caller]
+    pub(crate) fn promote(&mut self, server: NodeId) {
+        self.apply(&Command::Promote(server, PromotionMethod::Hand));
+    }
+
+    pub(crate) fn partition(&mut self, shape: PartitionShape) {
+        self.apply(&Command::Partition { name: None, shape });
+    }
+
+    pub(crate) fn isolate(&mut self, server: NodeId) {
+        self.partition(PartitionShape::Isolate(server));
+    }
+
+    pub(crate) fn heal(&mut self) {
+        self.apply(&Command::Heal(HealTarget::All));
+    }
+
+    /// Isolates `server` for `span`.
+    pub(crate) fn cut_for(&mut self, server: NodeId, span: f64) {
+        self.isolate(server);
+        self.wait(span);
+        self.heal();
+    }
+
+    pub(crate) fn new_row(&mut self) -> KeyId {
+        let index = self.run.keys().len();
+        self.apply(&Command::AddKey(format!("row{index}").into()));
+        KeyId::at(index)
+    }
+
+    pub(crate) fn submit(
+        &mut self,
+        (client, node): (ClientId, Option<NodeId>),
+        key: KeyId,
+        action: KeyOperation,
+    ) -> OperationId {
+        let op = self.run.next_op();
+        self.apply(&Command::Submit(ClientOperation { client, node, key, action, level: None, wait: None }));
+        op
+    }
+
+    pub(crate) fn write_as(
+        &mut self,
+        client: ClientId,
+        server: Option<NodeId>,
+        row: KeyId,
+    ) -> SubmittedWrite {
+        let value = self.writes.last().map_or(1, |last| last.value + 1);
+        let action =
+            KeyOperation::Write { value: Value::Number(value), context: CausalContext::None, stamp: None };
+        let op = self.submit((client, server), row, action);
+        let write = SubmittedWrite { op, row, value, at: self.now(), server };
+        self.writes.push(write);
+        write
+    }
+
+    pub(crate) fn write(&mut self, server: NodeId, row: KeyId) -> SubmittedWrite {
+        self.write_as(PATIENT, Some(server), row)
+    }
+
+    pub(crate) fn insert(&mut self, server: NodeId) -> SubmittedWrite {
+        let row = self.new_row();
+        self.write(server, row)
+    }
+
+    /// Inserts a row at `db1`, and gives the standbys time to apply it.
+    pub(crate) fn insert_everywhere(&mut self) -> SubmittedWrite {
+        let write = self.insert(DB1);
+        self.wait(0.05);
+        assert!(SERVERS.iter().all(|server| self.shows(*server, write)));
+        write
+    }
+
+    pub(crate) fn delete(&mut self, server: NodeId, row: KeyId) {
+        let action =
+            KeyOperation::Write { value: Value::Tombstone, context: CausalContext::None, stamp: None };
+        self.submit((PATIENT, Some(server)), row, action);
+    }
+
+    pub(crate) fn begin_read(&mut self, server: NodeId, row: KeyId) -> OperationId {
+        self.submit((PATIENT, Some(server)), row, KeyOperation::Read)
+    }
+
+    /// The server must answer at once.
+    #[track_caller]
+    pub(crate) fn read(&mut self, server: NodeId, row: KeyId) -> Option<i64> {
+        let op = self.begin_read(server, row);
+        self.found(op)
+    }
+
+    pub(crate) fn keep_writing(&mut self, server: Option<NodeId>, interval: f64) {
+        self.writers.push(SteadyWriter {
+            server,
+            interval: duration(interval),
+            next: self.run.position().at,
+        });
+    }
+
+    pub(crate) fn stop_writing(&mut self) {
+        self.writers.clear();
+    }
+}
+
+/// Time.
+impl TestCluster {
+    pub(crate) fn now(&self) -> f64 {
+        seconds(self.run.position().at.0)
+    }
+
+    /// Performs the next event or steady write. Returns false, with the clock at `limit`, if there is none until then.
+    fn step(&mut self, limit: SimTime) -> bool {
+        let writer = self.writers.iter_mut().filter(|writer| writer.next <= limit).min_by_key(|it| it.next);
+        let until = writer.as_ref().map_or(limit, |writer| writer.next);
+        if self.run.next_at().is_some_and(|at| at <= until) {
+            let mut facts = Vec::new();
+            self.run.step(&mut facts);
+            self.record(facts);
+            return true;
+        }
+        self.run.advance_clock(until);
+        let Some(writer) = writer else { return false };
+        writer.next = until + writer.interval;
+        let server = writer.server;
+        let row = self.new_row();
+        self.write_as(BALANCED, server, row);
+        true
+    }
+
+    pub(crate) fn wait(&mut self, span: f64) {
+        let limit = self.run.position().at + duration(span);
+        while self.step(limit) {}
+    }
+
+    /// Runs until `condition` holds, which must be within five minutes. Returns how long that took.
+    #[track_caller]
+    pub(crate) fn until(&mut self, mut condition: impl FnMut(&Self) -> bool) -> f64 {
+        let (start, limit) = (self.now(), self.run.position().at + duration(300.0));
+        while !condition(self) {
+            assert!(self.step(limit), "it never happened: {:?}", self.events);
+        }
+        self.now() - start
+    }
+
+    #[track_caller]
+    pub(crate) fn until_shown(&mut self, server: NodeId, write: SubmittedWrite) -> f64 {
+        self.until(|cluster| cluster.shows(server, write))
+    }
+
+    #[track_caller]
+    pub(crate) fn until_confirmed(&mut self, write: SubmittedWrite) -> f64 {
+        self.until(|cluster| cluster.is_confirmed(write))
+    }
+
+    /// Until `server` shows the write that is the newest confirmed one now.
+    #[track_caller]
+    pub(crate) fn until_current(&mut self, server: NodeId) -> f64 {
+        let newest = self.writes.iter().rfind(|write| self.is_confirmed(**write));
+        self.until_shown(server, *newest.expect("a confirmed write"))
+    }
+
+    /// Until the next event of `server` with this [`SqlEvent::name`].
+    #[track_caller]
+    pub(crate) fn until_event(&mut self, server: NodeId, name: &str) -> f64 {
+        let seen = self.events.len();
+        self.until(|it| {
+            it.events[seen..].iter().any(|(_, node, event)| *node == server && event.name() == name)
+        })
+    }
+
+    /// The percentage of reads at `server` that are stale if they follow their write's OK after `pause`.
+    pub(crate) fn stale_percentage(&mut self, server: NodeId, pause: f64) -> f64 {
+        let row = self.new_row();
+        percentage(|| {
+            self.wait(0.05);
+            let write = self.write(DB1, row);
+            self.until_confirmed(write);
+            self.wait(ROUND_TRIP + pause);
+            self.read(server, row) != Some(write.value)
+        })
+    }
+
+    /// Inserts 100 rows in quick succession. At every instant `db2` must show a prefix of them.
+    pub(crate) fn check_commit_order(&mut self) {
+        self.keep_writing(Some(DB1), 0.001);
+        self.until(|it| {
+            let shown: Vec<bool> = it.writes.iter().map(|write| it.shows(DB2, *write)).collect();
+            assert!(shown.is_sorted_by(|earlier, later| earlier >= later), "{shown:?}");
+            shown.get(100) == Some(&true)
+        });
+        self.stop_writing();
+    }
+}
+
+/// Observations.
+impl TestCluster {
+    pub(crate) fn view(&self, server: NodeId) -> SqlServerView {
+        self.run.sql_view(server).expect("a SQL server")
+    }
+
+    pub(crate) fn shows(&self, server: NodeId, write: SubmittedWrite) -> bool {
+        number(self.run.held(server, write.row)) == Some(write.value)
+    }
+
+    pub(crate) fn answer(&self, op: OperationId) -> Option<&OperationOutcome> {
+        self.answers.get(&op).map(|(_, outcome)| outcome)
+    }
+
+    /// The value that a finished read has returned.
+    #[track_caller]
+    pub(crate) fn found(&self, op: OperationId) -> Option<i64> {
+        match self.answer(op) {
+            Some(OperationOutcome::Found(held)) => number(held),
+            other => panic!("the read got {other:?}"),
+        }
+    }
+
+    /// The SQLSTATE or the error number that an operation has got.
+    pub(crate) fn error_code(&self, op: OperationId) -> Option<&'static str> {
+        let OperationOutcome::Sql(error) = self.answer(op)? else { return None };
+        error.code(self.run.settings().sql()?.dialect)
+    }
+
+    pub(crate) fn confirmed_at(&self, write: SubmittedWrite) -> Option<f64> {
+        self.answers.get(&write.op).filter(|(_, outcome)| outcome.is_ok()).map(|(at, _)| *at)
+    }
+
+    pub(crate) fn is_confirmed(&self, write: SubmittedWrite) -> bool {
+        self.confirmed_at(write).is_some()
+    }
+
+    /// The confirmed writes that `server` does not show. Each write must have a row of its own.
+    pub(crate) fn missing_at(&self, server: NodeId) -> Vec<SubmittedWrite> {
+        self.writes.iter().copied().filter(|it| self.is_confirmed(*it) && !self.shows(server, *it)).collect()
+    }
+
+    /// The longest time until now without an OK for the writes that `counts` selects.
+    pub(crate) fn longest_outage(&self, counts: impl Fn(&SubmittedWrite) -> bool) -> f64 {
+        let confirmed = self.writes.iter().filter(|it| counts(it)).filter_map(|it| self.confirmed_at(*it));
+        let mut times: Vec<f64> = confirmed.chain([self.now()]).collect();
+        times.sort_by(f64::total_cmp);
+        times.windows(2).map(|pair| pair[1] - pair[0]).reduce(f64::max).expect("a confirmed write")
+    }
+
+    /// The times of the events of `server` with this [`SqlEvent::name`].
+    pub(crate) fn times_of(&self, server: NodeId, name: &str) -> Vec<f64> {
+        let events = self.events.iter().filter(|(_, node, event)| *node == server && event.name() == name);
+        events.map(|(at, ..)| *at).collect()
+    }
+}
+
+/// A connection survives a short partition, and data flow again 0.21 s × (2ⁿ − 1) after the first lost packet.
+pub(crate) fn check_retransmissions(system: &str) {
+    for (cut, resumes) in [(1.0, 1.5), (2.0, 3.15), (5.0, 6.5), (10.0, 13.2), (20.0, 26.7), (50.0, 53.6)] {
+        let mut cluster = TestCluster::new(system, "", 1);
+        cluster.insert_everywhere();
+        cluster.keep_writing(Some(DB1), 0.1);
+        cluster.cut_for(DB2, cut);
+        assert_within(cut + cluster.until_current(DB2), resumes * 0.96..=resumes * 1.02);
+        assert_eq!(cluster.handshakes, []);
+    }
+}
+
+/// The time from the start of a partition of `span` until `db2` is current. It last heard of `db1` just before.
+pub(crate) fn current_after_cut(mut cluster: TestCluster, span: f64) -> f64 {
+    cluster.insert_everywhere();
+    cluster.keep_writing(Some(DB1), 1.0);
+    cluster.cut_for(DB2, span);
+    span + cluster.until_current(DB2)
+}
