@@ -22,6 +22,7 @@ mod convergence;
 mod fact;
 mod forecast;
 mod getters;
+mod health_check;
 #[cfg(test)]
 pub(crate) mod injected_bug;
 mod knowledge;

@@ -4,7 +4,7 @@
 //! the balancer: writes to the primary, reads to a standby. Without Patroni the balancer knows the last promotion at
 //! once. With Patroni it asks each server every 3 s, as HAProxy does with Patroni's own template (P2).
 
-use super::{EventKind, NetworkMessage, NodeStatus, ScheduledEvent, Simulation};
+use super::{EventKind, NetworkMessage, NodeStatus, ScheduledEvent, Simulation, health_check::HealthCheck};
 use crate::{
     action::{ClientOperation, KeyOperation, ReadPreference, RoutingPolicy},
     base::{ClientId, NodeId, RandomPurpose, SimDuration, SimTime},
@@ -15,29 +15,17 @@ use crate::{
     },
 };
 
-/// HAProxy: `inter 3s rise 2 fall 3`.
+/// HAProxy: `inter 3s`.
 const CHECK_INTERVAL: SimDuration = SimDuration::secs(3);
-const RISE: u8 = 2;
-const FALL: u8 = 3;
 /// HAProxy gives a silent server up after this time: `retries 2`, `timeout connect 4s` (P2).
 const CONNECT_TIMEOUT: SimDuration = SimDuration::millis(12_500);
 const POOLS: [ServerPool; 2] = [ServerPool::Primary, ServerPool::Replica];
-
-/// The balancer's opinion of one server in one pool.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct HealthCheck {
-    /// `None` while the balancer does not offer the server.
-    offered_since: Option<SimTime>,
-    /// The last checks in a row that contradict this.
-    contradictions: u8,
-}
 
 impl Simulation {
     /// Under Patroni the balancer has checked all servers before the run begins.
     pub(super) fn start_health_checks(&mut self) {
         if self.settings.sql().is_some_and(|policy| policy.patroni.is_some()) {
-            let check =
-                |passes: bool| HealthCheck { offered_since: passes.then_some(self.now), contradictions: 0 };
+            let check = |passes: bool| HealthCheck::new(passes.then_some(self.now));
             self.health_checks = self.node_ids().map(|node| self.health(node).map(check)).collect();
             let phase = self.seed.stream(RandomPurpose::HealthCheckPhase, [0, 0]).below(CHECK_INTERVAL.0);
             self.queue.push(self.now + SimDuration(phase), ScheduledEvent::HealthCheck);
@@ -53,11 +41,7 @@ impl Simulation {
         self.queue.push(self.now + CHECK_INTERVAL, ScheduledEvent::HealthCheck);
         for node in self.node_ids() {
             for (pool, passes) in POOLS.into_iter().zip(self.health(node)) {
-                let check = &mut self.health_checks[node.index()][pool as usize];
-                let agrees = passes == check.offered_since.is_some();
-                check.contradictions = if agrees { 0 } else { check.contradictions + 1 };
-                if check.contradictions >= if passes { RISE } else { FALL } {
-                    *check = HealthCheck { offered_since: passes.then_some(self.now), contradictions: 0 };
+                if self.health_checks[node.index()][pool as usize].count(passes.then_some(self.now)) {
                     let event = if passes { SqlEvent::Offered(pool) } else { SqlEvent::Withdrawn(pool) };
                     self.record(EventKind::Replication { node, news: ReplicationEvent::Sql(event) });
                 }

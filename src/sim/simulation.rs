@@ -21,10 +21,10 @@ use crate::{
 use super::injected_bug::InjectedBug;
 use super::{
     DisplayNames, EventKind, EventQueue, Fact,
-    balancer::HealthCheck,
     client::{ClientState, OpenOperation},
     connections::StalledConnections,
     forecast::ForecastCache,
+    health_check::HealthCheck,
     message::{HeldMessage, NetworkMessage, PeerLiveness, ReplicaKnowledge},
     message_index::LazyMessageIndex,
     workload::WorkloadGenerator,
