@@ -183,6 +183,7 @@ paths:
   /skew: *step
   /repair: *step
   /promote: *step
+  /admin: *step
   /set: *step
   /leave: *step
   /crash: *step

@@ -57,7 +57,7 @@ pub use settings::{
     ANTI_ENTROPY_OFF, HAS_LEADER, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION, Setting,
     level_error_text, level_names, overlap_text, setting_meaning,
 };
-pub use sql::{fault_text, sql_dialect, standby_lines};
+pub use sql::{fault_text, sql_dialect, standby_lines, stranded_text};
 pub use status::{ANOMALY_SEARCH_LIMIT, AwaitedEvent, StatusMessage};
 pub use text::{guarantee_text, values_text, versions_text};
 pub use writes::{WriteEnding, WriteFinding};

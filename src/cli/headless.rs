@@ -8,6 +8,7 @@ use crate::{
     classroom::course::{lesson_name, unintroduced_terms},
     lab::{self, ExpectationResult, LessonPrompt, Narrator, RunReport, TimePrecision},
     scenario::{Scenario, lesson_names},
+    sentences::stranded_text,
 };
 
 use super::{
@@ -89,6 +90,10 @@ fn print_summary(report: &RunReport, out: &mut ConsoleOutput) {
     let losses = report.timeline.ledger().losses(simulation);
     for loss in losses.iter().take(MAX_LOSSES) {
         out.print(&format!("  lost     {} ({}): {}\n", loss.value, loss.write, loss.why));
+    }
+    for write in report.timeline.ledger().stranded_writes(simulation).iter().take(MAX_LOSSES) {
+        let why = simulation.newest_primary().map(|newest| stranded_text(newest, &simulation.names()));
+        out.print(&format!("  stranded {} ({}): {}\n", write.value, write.id, why.unwrap_or_default()));
     }
     for finding in &report.findings {
         out.print(&format!("{}\n", expectation_text(finding)));

@@ -9,7 +9,7 @@ use crate::{
     scenario::PresetChange,
     sentences::{
         FRESH_READ, PreventionEffect, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
-        missing_write_text, prevention_lines, read_text, repair_text, standby_lines,
+        missing_write_text, prevention_lines, read_text, repair_text, standby_lines, stranded_text,
     },
     sim::{EventKind, Fact, MessageView},
 };
@@ -114,7 +114,14 @@ impl Narrator<'_> {
         } else if let Some(staleness) = &story.staleness {
             let finding =
                 ReplicaFinding::Stale { versions: staleness.versions, time: now.since(staleness.since) };
-            let missing = story.traces.iter().map(|trace| missing_write_text(node, trace, now, &names));
+            let stranded = self.timeline.ledger().stranded_writes(simulation);
+            let missing = story.traces.iter().flat_map(|trace| {
+                let newest =
+                    simulation.newest_primary().filter(|_| stranded.iter().any(|it| it.id == trace.write));
+                let why = newest
+                    .map(|newest| format!("{} is stranded: {}.", trace.write, stranded_text(newest, &names)));
+                [missing_write_text(node, trace, now, &names)].into_iter().chain(why)
+            });
             let findings = std::iter::once(finding).chain(story.lost_disk.map(ReplicaFinding::LostDisk));
             let standby = simulation
                 .sql_view(node)

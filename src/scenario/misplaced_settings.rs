@@ -26,6 +26,8 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["delay", "ping"], &["latency", "pause", "after"]),
     (&["acks", "write_concern"], &["acks", "write"]),
     (&["lag"], &["latency"]),
+    (&["mysql"], &["mariadb"]),
+    (&["postgresql", "pg"], &["postgres"]),
     (
         &["replay", "replay_lag", "apply_lag", "apply_delay", "recovery_min_apply_delay", "master_delay"],
         &["apply"],

@@ -16,6 +16,7 @@ use crate::{
             },
             Resync::{Full, Partial},
         },
+        sql::SqlError,
     },
     sim::{
         DisplayNames, DropReason,
@@ -265,7 +266,9 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
             let key = key.map_or_else(String::new, |key| format!(" of {key}"));
             let reason = outcome_text(outcome, (place, kind), names).with_code();
             let effect = effect_text(outcome, kind);
-            format!("{verb}{key} by {client} at {place} failed: {reason}{effect}")
+            let has_server = *outcome != OperationOutcome::Sql(SqlError::NoServer);
+            let place = if has_server { format!(" at {place}") } else { String::new() };
+            format!("{verb}{key} by {client}{place} failed: {reason}{effect}")
         }
     }
 }

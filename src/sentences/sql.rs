@@ -17,6 +17,7 @@ pub fn sql_dialect(names: &DisplayNames) -> Option<SqlDialect> {
 }
 
 /// One line of the event list. `write` names a write with its value.
+#[expect(clippy::too_many_lines, reason = "one arm for each event")]
 pub(super) fn sql_event_text(
     node: &str,
     event: SqlEvent,
@@ -71,6 +72,7 @@ pub(super) fn sql_event_text(
         SqlEvent::Rewound { from } => {
             format!("pg_rewind made the data of {node} equal to that of {}", name(from))
         }
+        SqlEvent::RewindNeedless => format!("pg_rewind changed nothing on {node}: its log has not diverged"),
         SqlEvent::RewindFailed => {
             format!("pg_rewind failed on {node}: its log lacks the last common checkpoint")
         }
@@ -158,6 +160,11 @@ pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) ->
     (format!("{advice} {object}"), format!("the user {past} {object}"))
 }
 
+/// An acknowledged write that the newest primary lacks, and that some other server still has.
+pub fn stranded_text(newest: NodeId, names: &DisplayNames) -> String {
+    format!("the newest primary, {}, lacks it; a rewind or a new copy would drop it", names.node(newest))
+}
+
 /// What keeps a stale standby behind, and what its monitoring says. `newest` is the running primary that was promoted
 /// last.
 pub fn standby_lines(
@@ -193,8 +200,10 @@ pub fn standby_lines(
             format!("Seconds_Behind_Master: {}", lag.as_secs_f64())
         }
         (Some(SqlDialect::Mariadb), _) => "Seconds_Behind_Master: NULL".to_owned(),
-        (_, MonitoredLag::Of(lag)) => format!("a replay_lag of {lag}"),
-        (_, MonitoredLag::Idle) => "no replay_lag, as for a standby that is current".to_owned(),
+        (_, MonitoredLag::Of(lag)) => format!("a replay_lag of {lag}, from the last report of {own}"),
+        (_, MonitoredLag::Idle) => {
+            "no replay_lag: at its last report it had applied all that it had".to_owned()
+        }
         (_, MonitoredLag::Unknown) => format!("no row for {own} in pg_stat_replication"),
     });
     let monitoring = monitoring.map(|text| format!("Operators see {text}."));

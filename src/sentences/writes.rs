@@ -57,6 +57,8 @@ pub enum WriteFinding {
     Hidden(Vec<NodeId>),
     /// These replicas have applied it to their counter or set.
     Merged(Vec<NodeId>),
+    /// These SQL servers have it in their log, and do not show it yet.
+    Logged(Vec<NodeId>),
     HeldNowhere,
 }
 
@@ -121,6 +123,9 @@ impl WriteFinding {
             }
             Self::Hidden(hiding) => format!("Now it is a hidden loser of a conflict at {}.", nodes(hiding)),
             Self::Merged(merged) => format!("Now it is merged into {key} at {}.", nodes(merged)),
+            Self::Logged(servers) => {
+                format!("Now it is in the log of {}, where no reader sees it yet.", nodes(servers))
+            }
             Self::HeldNowhere => "Now no replica holds it.".into(),
         }
     }

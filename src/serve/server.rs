@@ -31,7 +31,7 @@ use crate::{
 pub(super) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<ClusterService>>)> {
     let key = || get(routes::get).put(routes::put).delete(routes::delete).patch(routes::patch);
     // These do what a step of a preset with this name does.
-    let steps = ["partition", "isolate", "heal", "skew", "repair", "promote", "set", "leave"];
+    let steps = ["partition", "isolate", "heal", "skew", "repair", "promote", "admin", "set", "leave"];
     let steps = steps.into_iter().chain(NodeFault::ALL.into_iter().map(|fault| fault.info().name));
     let others = [
         ("users/{id}/profile", key()),

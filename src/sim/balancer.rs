@@ -1,8 +1,8 @@
 //! The application and the load balancer in front of SQL servers: which server gets an operation.
 //!
 //! A client with `route: fixed`, or a step that names a server, has a direct connection. Any other route goes through
-//! the balancer: writes to the primary, reads to a standby. Without Patroni the balancer knows the last promotion at
-//! once. With Patroni it asks each server every 3 s, as HAProxy does with Patroni's own template (P2).
+//! the balancer: writes to the primary, reads to a standby. Without Patroni the balancer knows of a promotion as soon
+//! as it is complete. With Patroni it asks each server every 3 s, as HAProxy does with Patroni's own template (P2).
 
 use super::{EventKind, NetworkMessage, NodeStatus, ScheduledEvent, Simulation, health_check::HealthCheck};
 use crate::{
@@ -126,6 +126,18 @@ impl Simulation {
     /// Under Patroni a crash takes the whole host.
     fn is_host_gone(&self, node: NodeId) -> bool {
         !self.health_checks.is_empty() && self.status(node) == NodeStatus::Crashed
+    }
+
+    /// The SQL servers that the balancer does not offer for `action`. Empty under another protocol.
+    pub(super) fn never_redirected_to(&self, action: &KeyOperation) -> Vec<NodeId> {
+        if self.settings.sql().is_none() {
+            return Vec::new();
+        }
+        let mut offered = self.offered(ServerPool::Primary);
+        if *action == KeyOperation::Read {
+            offered.extend(self.offered(ServerPool::Replica));
+        }
+        self.node_ids().filter(|node| !offered.contains(node)).collect()
     }
 
     fn choose_standby(&mut self, client: ClientId, route: RoutingPolicy, standbys: &[NodeId]) -> NodeId {

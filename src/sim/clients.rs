@@ -8,7 +8,10 @@ use crate::{
     },
     base::{ClientId, NodeId, OperationId, SimDuration, SimTime},
     data::VersionVector,
-    protocol::{ClientRequest, Placement, sql::SqlError},
+    protocol::{
+        ClientRequest, Placement,
+        sql::{ServerPool, SqlError},
+    },
     session::Session,
 };
 
@@ -274,7 +277,13 @@ impl Simulation {
         if !self.workload.running || era != self.workload.era {
             return;
         }
-        if let Some(request) = self.workload.next_operation(&self.scenario, &self.clients, &self.settings) {
+        if let Some(mut request) = self.workload.next_operation(&self.scenario, &self.clients, &self.settings)
+        {
+            if self.settings.sql().is_some() && request.node.is_some() && request.action != KeyOperation::Read
+            {
+                // No application writes to a standby by lot.
+                request.node = self.offered(ServerPool::Primary).first().copied();
+            }
             self.submit(request, self.workload.submitted);
         }
         self.schedule_workload();

@@ -159,7 +159,8 @@ impl Simulation {
             GuaranteeFallback::Fail => self.finish(op, OperationOutcome::NotFresh(guarantee)),
             GuaranteeFallback::Redirect => {
                 open.tried.push(node);
-                let (at, tried) = (client.node, open.tried.clone());
+                let (at, mut tried) = (client.node, open.tried.clone());
+                tried.extend(self.never_redirected_to(&action));
                 let Some(to) = self.nearest_up(at, &tried) else {
                     return self.finish(op, OperationOutcome::NotFresh(guarantee));
                 };

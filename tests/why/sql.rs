@@ -2,13 +2,16 @@
 
 use laggard::{
     action::{AdminTask, Command},
-    base::{KeyId, NodeId, SimDuration},
-    check::{AnomalyKind, explain},
+    base::{KeyId, NodeId, SimDuration, WriteId},
+    check::{AnomalyKind, LossReason, explain},
     lab::{
         Timeline,
-        diagnosis::{ChangeCost, ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
+        diagnosis::{
+            ChangeCost, ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan, WriteHistory,
+        },
     },
     scenario::Scenario,
+    sentences::WriteFinding,
 };
 
 use crate::support::{preventions, result_of, run_with, runs, scenario};
@@ -136,4 +139,94 @@ fn a_setting_of_the_system_at_the_top_is_sent_to_its_section() {
         let problem = Scenario::from_text("case.yaml", text.as_bytes()).expect_err("misplaced").to_string();
         assert!(problem.contains(&format!("{{postgres: {{{setting}}}}}")), "{problem}");
     }
+}
+
+#[test]
+fn a_write_that_a_failover_left_behind_is_stranded_and_a_rewind_is_no_cure() {
+    let preset = "
+title: What a failover loses
+system: postgres
+cluster: {replicas: [db1, db2, db3], replication: {postgres: {failover: patroni}}}
+network: {latency: 1ms}
+data: {x: old}
+script:
+  - isolate: db1
+  - write: {at: db1, key: x, value: new}
+  - {heal: all, after: 90s}
+  - {read: {at: db2, key: x}, after: 60s}
+";
+    for mut line in runs(preset).take(3) {
+        assert_eq!(line.ledger().stranded_writes(line.simulation()).len(), 1);
+        let findings = about_last_anomaly(AnomalyKind::StaleRead, &mut line);
+        assert_eq!(result_of(&findings, "use_pg_rewind=true"), Some(ChangeResult::Same));
+    }
+    let line = runs(&saved_profile("postgres")).next().expect("a run");
+    assert!(line.ledger().stranded_writes(line.simulation()).is_empty());
+}
+
+fn run_of(system: &str, section: &str, rest: &str) -> Timeline {
+    let cluster = format!("{{replicas: [db1, db2, db3], replication: {{{system}: {{{section}}}}}}}");
+    let preset =
+        format!("{{title: T, cluster: {cluster}, network: {{latency: 1ms}}, data: {{x: 0}}, {rest}}}");
+    runs(&preset).next().expect("a run")
+}
+
+#[test]
+fn every_write_that_a_primary_takes_away_is_rolled_back() {
+    let writes = "{write: {at: db2, key: x, value: 1}}, {write: {at: db2, key: x, value: 2}}";
+    let rewound = format!(
+        "{{promote: db2}}, {{pause: 1s}}, {writes}, {{admin: {{at: db2, do: rewind, primary: db1}}}}"
+    );
+    let overwritten = format!("{writes}, {{write: {{at: db1, key: x, value: 3}}}}");
+    for (system, steps) in [("postgres", rewound), ("mariadb", overwritten)] {
+        let line = run_of(system, "", &format!("script: [{steps}, {{pause: 5s}}]"));
+        let reasons: Vec<_> =
+            line.ledger().losses(line.simulation()).iter().map(|loss| loss.reason).collect();
+        assert_eq!(reasons, [LossReason::RolledBack; 2], "{system}");
+    }
+}
+
+#[test]
+fn neither_a_workload_nor_a_redirection_writes_at_a_replica() {
+    let line = run_of("mariadb", "", "workload: {rate: 10/s, stop: 5s}, script: [{pause: 6s}]");
+    assert!(line.ledger().tally.writes > 5 && line.simulation().converged());
+    let client = "{name: web, route: random, guarantees: [monotonic_writes], when_unable: redirect}";
+    let steps =
+        "{isolate: db3}, {write: {key: x, value: 1}}, {promote: db3}, {write: {key: x, value: 2}, after: 1s}";
+    let line = run_of("mariadb", "", &format!("clients: [{client}], script: [{steps}]"));
+    assert_eq!((line.ledger().tally.writes, line.ledger().tally.refused), (1, 1));
+}
+
+#[test]
+fn a_switchover_to_a_standby_that_lacks_a_write_does_not_happen() {
+    for mode in ["off", "on", "quorum"] {
+        let section = format!("failover: patroni, patroni: {{synchronous_mode: {mode}}}");
+        let steps =
+            "{partition: {from: db1, to: db3}}, {write: {key: x, value: 1}}, {promote: db3}, {pause: 200s}";
+        let line = run_of("postgres", &section, &format!("script: [{steps}]"));
+        assert!(line.simulation().newest_primary().is_some(), "{mode}");
+        assert!(line.ledger().stranded_writes(line.simulation()).is_empty(), "{mode}");
+    }
+}
+
+#[test]
+fn a_standby_whose_log_is_gone_needs_a_copy_and_the_time_of_it() {
+    let writes = ["{write: {key: x, value: 1}}"; 9].join(", ");
+    let steps = format!("{{stop: db3}}, {{pause: 1s}}, {writes}, {{restart: db3}}, {{pause: 1s}}");
+    let line = run_of("postgres", "max_wal_size: 300B", &format!("script: [{steps}]"));
+    let repair = Diagnosis::new(&line, &DiagnosisSubject::Replica(NodeId(2), KeyId(0))).finish().repair;
+    let Some(RepairPlan::Commands(commands, after)) = &repair else { panic!("{repair:?}") };
+    assert!(
+        matches!(commands[..], [Command::Admin(_, order)] if order.task == AdminTask::Copy),
+        "{commands:?}"
+    );
+    assert!(*after >= SimDuration::secs(2), "{after}");
+}
+
+#[test]
+fn a_waiting_commit_is_in_a_log() {
+    let steps = "{crash: db2}, {write: {key: x, value: 1}}";
+    let line = run_of("postgres", "synchronous_standby_names: db2, apply: 1h", &format!("script: [{steps}]"));
+    let findings = WriteHistory::of(&line, WriteId(1)).expect("a write").findings;
+    assert_eq!(findings.last(), Some(&WriteFinding::Logged(vec![NodeId(0), NodeId(2)])));
 }

@@ -36,6 +36,7 @@ fn kinds(history: &WriteHistory) -> String {
         WriteFinding::Beside { sibling, .. } => format!("beside:{}", sibling.id),
         WriteFinding::Hidden(nodes) => format!("hidden:{}", nodes.len()),
         WriteFinding::Merged(nodes) => format!("merged:{}", nodes.len()),
+        WriteFinding::Logged(_) => "logged".to_owned(),
         WriteFinding::HeldNowhere => "gone".to_owned(),
     };
     history.findings.iter().map(kind).collect::<Vec<_>>().join(" ")

@@ -1,12 +1,12 @@
 //! Which acknowledged writes of a key are lost, and the outcome of each: see [`WriteOutcome`].
 
-use std::borrow::Cow;
+use std::{borrow::Cow, sync::Arc};
 
 use super::{key_history::KeyHistory, write_record::WriteRecord};
 use crate::{
     base::{KeyId, NodeId, RunPosition, WriteId, describe_skew},
     check::{LossReason, WriteOutcome},
-    data::{CausalOrder, ConflictResolution, Version, VersionVector},
+    data::{CausalOrder, ConflictResolution, KeyState, Version, VersionVector},
     sim::Simulation,
 };
 
@@ -63,6 +63,17 @@ impl KeyHistory {
                 && simulation.held(*node, self.key).versions().iter().any(|old| is_deleted(old))
         };
         record.is_purged() && !self.owners.iter().any(has_resurrected)
+    }
+
+    /// A SQL server has replaced `write` by `held`, which comes from its primary. It reports no earlier write that goes with it.
+    pub(super) fn blame_rollback(&mut self, write: WriteId, held: &KeyState, simulation: &Simulation) {
+        let gone = self.record(write).filter(|_| simulation.settings().sql().is_some());
+        let Some(gone) = gone.map(|record| Arc::clone(&record.version)) else { return };
+        for record in &mut self.writes {
+            if gone.reflects(&record.version) && !held.reflects(&record.version, self.conflicts) {
+                record.removal = Some(LossReason::RolledBack);
+            }
+        }
     }
 
     /// The remembered writes that are lost.

@@ -88,6 +88,7 @@ impl Ledger {
             let history = &mut self.keys[key.index()];
             if relation != CausalOrder::After && history.conflicts.uses_log_order() {
                 history.roll_back(node, held);
+                history.blame_rollback(loser, held, simulation);
             }
         }
         self.on_held((node, key, digest), held, at);
@@ -123,6 +124,7 @@ impl Ledger {
                 let history = &mut self.keys[key.index()];
                 if let Some(record) = history.record_mut(write).filter(|_| why != DiscardReason::Crashed) {
                     record.removal = Some(LossReason::RolledBack);
+                    history.blame_rollback(write, simulation.held(node, key), simulation);
                 }
                 if simulation.settings().protocol.has_no_leader() {
                     // It has fallen back to the content of its disk, and reflects the same writes as that.

@@ -111,6 +111,20 @@ impl Ledger {
             .collect()
     }
 
+    /// Acknowledged writes that the newest SQL primary lacks, and that other servers still have. They are not lost yet.
+    pub fn stranded_writes(&self, simulation: &Simulation) -> Vec<&Version> {
+        let Some(primary) = simulation.newest_primary() else { return Vec::new() };
+        let is_stranded = |history: &KeyHistory, version: &Version| {
+            !simulation.held(primary, version.key).reflects(version, history.conflicts)
+                && simulation.hiding(version).all(|node| node != primary)
+                && history.is_kept(version, simulation)
+        };
+        let records = self.keys.iter().flat_map(|history| history.writes.iter().map(move |it| (history, it)));
+        let stranded =
+            records.filter(|(history, it)| it.acked.is_some() && is_stranded(history, &it.version));
+        stranded.map(|(_, record)| &*record.version).collect()
+    }
+
     /// The number of lost writes, forgotten ones included.
     pub fn lost_writes(&self, simulation: &Simulation) -> u64 {
         let lost =

@@ -132,6 +132,10 @@ fn missing_guarantee(target: &PreventionTarget) -> Option<PresetChange> {
         TargetKind::Anomaly(AnomalyKind::StaleRead) => SessionGuarantee::ReadYourWrites,
         _ => return None,
     };
+    // A SQL database has its own cure for that: `wait_for_own_write`.
+    if guarantee == SessionGuarantee::ReadYourWrites && target.scenario.settings.sql().is_some() {
+        return None;
+    }
     let client =
         target.scenario.client(target.client?).filter(|client| !client.policy.promises(guarantee))?;
     let undoes = |change: &ClientChange| change.guarantees.is_some() || change.when_unable.is_some();

@@ -16,6 +16,7 @@ pub(super) struct OperationCosts {
     slowest_read: SimDuration,
     /// `None` after a promotion.
     reads_at_primary: Option<u64>,
+    pub(super) lost_writes: u64,
 }
 
 impl OperationCosts {
@@ -37,6 +38,7 @@ impl OperationCosts {
         Some(Self {
             slowest_write: all().filter(|it| !it.act.is_read()).filter_map(took).max().unwrap_or_default(),
             slowest_read: reads().filter_map(took).max().unwrap_or_default(),
+            lost_writes: run.ledger().lost_writes(run.simulation()),
             reads_at_primary: (!run.journal().facts().any(is_promotion)).then_some(at_primary),
         })
     }

@@ -152,6 +152,8 @@ impl ChangedReplay {
         let tally = self.replay.run.ledger().tally;
         let failed = (tally.refused + tally.timed_out).saturating_sub(target.failed);
         let costs = OperationCosts::of(&self.replay.run).zip(target.costs);
+        // A rewind ends a stale read by dropping the write that it misses. That is no cure.
+        let happens = happens || costs.is_some_and(|(now, before)| now.lost_writes > before.lost_writes);
         let cost = ChangeCost { failed, ..costs.map(|(now, before)| now.beyond(before)).unwrap_or_default() };
         Some(if happens { ChangeResult::Same } else { ChangeResult::Prevented(cost) })
     }

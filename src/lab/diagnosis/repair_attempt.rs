@@ -9,6 +9,7 @@ use crate::{
     check::{Anomaly, AnomalyKind, Ledger},
     lab::{Timeline, freshness::conflicts_in},
     net::LatencyDistribution,
+    protocol::sql::ProcessState,
     sim::{EventKind, Fact, Simulation},
 };
 
@@ -121,12 +122,14 @@ impl RepairGoal {
     fn is_unreachable(&self, simulation: &Simulation) -> bool {
         // Replicas can also come to agree by purging tombstones.
         let may_purge = matches!(self, Self::Convergence { .. }) && simulation.will_purge();
-        simulation.settled() && !may_purge
+        simulation.settled() && !may_purge && !is_starting(simulation, self.node())
     }
 
     fn is_reached(&self, copy: &SimulationFork) -> bool {
         match self {
-            Self::Caught(missing) => missing.have_arrived(copy),
+            Self::Caught(missing) => {
+                missing.have_arrived(copy) && !is_starting(&copy.simulation, missing.node)
+            }
             Self::ConflictEnded { node, other, key } => {
                 let digest = |node: &NodeId| copy.simulation.held(*node, *key).digest();
                 digest(node) == digest(other)
@@ -206,7 +209,10 @@ impl RepairAttempt {
         loop {
             let is_change = |fact: &Fact| {
                 fact.kind.changes_data()
-                    || matches!(fact.kind, EventKind::Purged { .. } | EventKind::Rejected { .. })
+                    || matches!(
+                        fact.kind,
+                        EventKind::Purged { .. } | EventKind::Rejected { .. } | EventKind::Replication { .. }
+                    )
             };
             let has_changed = self.steps == 0 || self.copy.facts.iter().any(is_change);
             if has_changed && goal.is_reached(&self.copy) {
@@ -240,4 +246,9 @@ fn longest_catch_up(simulation: &Simulation) -> SimDuration {
     let apply = policy.apply.iter().map(LatencyDistribution::tail_latency).max().unwrap_or_default();
     let connect = simulation.settings().protocol.reaction_time().0.saturating_mul(3);
     SimDuration(connect.saturating_add(apply.0).saturating_add(policy.postgres.max_standby_delay.0))
+}
+
+/// True for a SQL server that may have its data, but answers nobody yet.
+fn is_starting(simulation: &Simulation, node: NodeId) -> bool {
+    simulation.sql_view(node).is_some_and(|view| matches!(view.process, ProcessState::Starting(_)))
 }

@@ -264,8 +264,10 @@ impl WriteObserver {
         let held = |node: NodeId| simulation.held(node, self.version.key);
         let holders = simulation.node_ids().filter(|node| self.is_held(simulation, *node));
         let (showing, hiding): (Vec<_>, Vec<_>) = holders.partition(|node| held(*node).shows(&self.version));
+        let logged: Vec<NodeId> = simulation.hiding(&self.version).collect();
+        let logged = (!logged.is_empty()).then_some(WriteFinding::Logged(logged));
         if showing.is_empty() && hiding.is_empty() {
-            return vec![WriteFinding::HeldNowhere];
+            return vec![logged.unwrap_or(WriteFinding::HeldNowhere)];
         } else if simulation.settings().is_crdt(self.version.key) {
             return vec![WriteFinding::Merged(showing)];
         }
@@ -276,7 +278,7 @@ impl WriteObserver {
         let beside = showing.iter().find_map(sibling);
         let shown = (!showing.is_empty()).then_some(WriteFinding::Shown(showing));
         let hidden = (!hiding.is_empty()).then_some(WriteFinding::Hidden(hiding));
-        [shown, beside, hidden].into_iter().flatten().collect()
+        [shown, beside, hidden, logged].into_iter().flatten().collect()
     }
 
     /// The first replica that is stale for lack of this write.

@@ -27,6 +27,9 @@ impl SqlServer {
                 Some("name another server as its primary")
             }
             Task::Copy if self.patroni.holds_lock => Some("it holds Patroni's lock"),
+            Task::Rewind if self.upstream.needs == Some(CopyKind::Full) => {
+                Some("it has no data: make a new copy")
+            }
             Task::Follow | Task::Rewind | Task::Copy => None,
             Task::StartDatabase => (!self.is_down()).then_some("its database runs already"),
             Task::KillDatabase => self.is_down().then_some("its database is down already"),

@@ -45,6 +45,8 @@ pub enum SqlEvent {
     StartRefused,
     /// `pg_rewind` made the server's data equal to that of `from`.
     Rewound { from: NodeId },
+    /// `pg_rewind` found no fork between the two logs, and changed nothing.
+    RewindNeedless,
     /// `pg_rewind` failed: the server's log no longer reaches back to the last common checkpoint.
     RewindFailed,
     /// A new copy of `from` replaced the server's data.

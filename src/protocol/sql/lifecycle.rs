@@ -212,15 +212,8 @@ impl SqlServer {
     pub(super) fn on_copy(&mut self, from: NodeId, copy: &DataCopy, ctx: &mut SqlContext) {
         let Some(kind) = self.upstream.needs.take() else { return };
         self.upstream.state = ReceiverState::Idle;
-        let rules = &ctx.policy.postgres;
-        let extra_writes =
-            self.log.end().writes - self.log.history().common_prefix(copy.log.history()).writes;
-        let is_out_of_reach = rules.max_wal_size.is_some()
-            && extra_writes.saturating_mul(rules.write_size)
-                >= REWIND_REACH.saturating_add(rules.wal_keep_size);
-        if kind == CopyKind::Rewind && is_out_of_reach {
-            self.upstream.fault = Some(ReplicationFault::Diverged);
-            return ctx.emit(SqlEvent::RewindFailed);
+        if kind == CopyKind::Rewind && !self.try_rewind(copy, ctx) {
+            return;
         }
         let rewind_time =
             ctx.policy.patroni.and_then(|rules| rules.rewind_time).filter(|_| kind == CopyKind::Rewind);
@@ -234,7 +227,27 @@ impl SqlServer {
         if copy.applied < self.log.end() {
             self.queue_for_apply(copy.applied, ctx);
         }
-        self.boot(rewind_time.unwrap_or(COPY_TIME), ctx);
+        // The files take their time. Only then does the database start, and connect.
+        let duration = rewind_time.unwrap_or(COPY_TIME);
+        self.process = ProcessState::Starting(ctx.wake_after(duration, SqlTimer::Transition));
+        self.rest_for(SimDuration(duration.0.saturating_sub(CLEAN_START.0)), ctx);
+    }
+
+    /// Returns false if `pg_rewind` leaves the data as it is.
+    fn try_rewind(&mut self, copy: &DataCopy, ctx: &mut SqlContext) -> bool {
+        let (rules, fork) = (&ctx.policy.postgres, self.log.history().common_prefix(copy.log.history()));
+        let extra_bytes = (self.log.end().writes - fork.writes).saturating_mul(rules.write_size);
+        if fork == self.log.end() {
+            ctx.emit(SqlEvent::RewindNeedless);
+            self.boot(CLEAN_START, ctx);
+            return false;
+        }
+        if rules.max_wal_size.is_some() && extra_bytes >= REWIND_REACH.saturating_add(rules.wal_keep_size) {
+            self.upstream.fault = Some(ReplicationFault::Diverged);
+            ctx.emit(SqlEvent::RewindFailed);
+            return false;
+        }
+        true
     }
 
     fn reset_data(&mut self, log: SqlLog, applied: SqlPosition) {

@@ -19,6 +19,8 @@ pub struct LockStore {
     pub(super) synchronous: Vec<NodeId>,
     /// An administrator wants this member to lead.
     pub(super) candidate: Option<NodeId>,
+    /// The end of the log of the leader that has stopped for this candidate.
+    pub(super) handed_over: Option<SqlPosition>,
     /// Members that an administrator has cut off.
     pub(super) unreachable_from: Vec<NodeId>,
 }

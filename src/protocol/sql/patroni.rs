@@ -146,6 +146,7 @@ impl SqlServer {
     /// A primary that has stepped down gives its lock back once it has stopped.
     pub(super) fn on_database_stopped(&mut self, ctx: &mut SqlContext) {
         if self.patroni.round_at.is_some() && !self.patroni.holds_lock && self.role == SqlRole::Primary {
+            ctx.inputs.etcd.handed_over = ctx.inputs.etcd.candidate.map(|_| self.log.end());
             self.demote(ctx);
             self.release_lock(ctx);
         }
@@ -163,6 +164,7 @@ impl SqlServer {
         let (me, now) = (ctx.me, ctx.now);
         if ctx.inputs.etcd.leader(now).is_none() {
             ctx.emit(SqlEvent::TookLock);
+            ctx.inputs.etcd.handed_over = None;
             self.broadcast(0, &Body::EtcdChanged, ctx);
         }
         ctx.inputs.etcd.lock = Some((me, now + rules.ttl));
@@ -184,7 +186,9 @@ impl SqlServer {
         self.choose_standbys(rules.synchronous_mode, ctx);
         if let Some(candidate) = ctx.inputs.etcd.candidate {
             let is_well = |link: &StandbyLink| link.standby == candidate && link.retries == 0;
-            if self.links.iter().any(is_well) {
+            let may_lead =
+                rules.synchronous_mode == PatroniSyncMode::Off || self.patroni.standbys.contains(&candidate);
+            if may_lead && self.links.iter().any(is_well) {
                 return self.step_down(DemotionCause::Switchover, ctx);
             }
             ctx.inputs.etcd.candidate = None;
@@ -268,7 +272,12 @@ impl SqlServer {
         if !self.is_running() || candidate.is_some_and(|candidate| candidate != me) {
             return;
         }
-        if candidate.is_some() {
+        if candidate.is_some() && etcd.handed_over.is_some_and(|end| self.log.end() != end) {
+            // A switchover loses nothing (P16). The members compete as after a failure.
+            etcd.candidate = None;
+            ctx.emit(SqlEvent::SwitchoverRefused { candidate: me });
+            self.broadcast(0, &Body::EtcdChanged, ctx);
+        } else if candidate.is_some() {
             self.lead(rules, ctx);
         } else if lag(self.log.end(), etcd.leader_position, ctx.policy) > rules.max_failover_lag {
             let position = self.patroni.known_position;

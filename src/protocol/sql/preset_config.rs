@@ -15,8 +15,9 @@ use crate::{
     scenario::{
         PresetChange,
         file::{ByteSize, LatencyConfig, VersionVectorConfig},
-        path::PathRef,
+        path::{BorrowedPath, PathRef},
         resolve::{ErrorText, PresetResolver, ProtocolConfig},
+        systems::find_profile,
     },
 };
 
@@ -96,9 +97,9 @@ sql_section! {
         /// The standbys that must confirm a commit: `ANY 1 (db2, db3)`, `FIRST 1 (db2, db3)`, `db2` or `ANY 2 (*)`.
         /// Default: none.
         synchronous_standby_names: String,
-        /// A primary gives a silent standby up after this time: 1s or more. Default: 60s.
+        /// A primary gives a silent standby up after this time: 1s to 1h. Default: 60s.
         wal_sender_timeout: SimDuration,
-        /// A standby gives a silent primary up after this time: 1s or more. Default: 60s.
+        /// A standby gives a silent primary up after this time: 1s to 1h. Default: 60s.
         wal_receiver_timeout: SimDuration,
         /// How long a long query may keep a standby from applying its log. Default: 30s.
         max_standby_streaming_delay: SimDuration,
@@ -131,9 +132,9 @@ sql_section! {
         semi_sync: SemiSyncMode,
         /// After this time a commit stops waiting, and so do all later ones. Default: 10s.
         rpl_semi_sync_master_timeout: SimDuration,
-        /// A replica gives a silent primary up after this time: 1s or more. Default: 60s.
+        /// A replica gives a silent primary up after this time: 1s to 1h. Default: 60s.
         slave_net_timeout: SimDuration,
-        /// The pause after a failed attempt to connect: 1s or more. Default: 60s.
+        /// The pause after a failed attempt to connect: 1s to 1h. Default: 60s.
         master_connect_retry: SimDuration,
         /// Whether replicas refuse writes. Default: false.
         read_only: bool,
@@ -171,19 +172,32 @@ impl SqlPolicy {
 
 impl PresetResolver<'_> {
     fn use_sql(&mut self, policy: SqlPolicy, timeout: Option<SimDuration>, at: PathRef) -> ErrorText {
+        let system = self.report.document().scalar_text(&BorrowedPath::Root.key("system").path());
+        let other = if policy.is_postgres() { "mariadb" } else { "postgres" };
+        if system.as_deref().and_then(find_profile).is_some_and(|profile| profile.name == other) {
+            self.add_error(
+                at,
+                format!("the system is {other}, but these are the settings of another"),
+                format!("call this section `{other}`"),
+            );
+        }
         let (timeout, protocol) = (self.timeout(timeout, at), Protocol::Sql(Box::new(policy)));
         self.settings = ClusterSettings { timeout, protocol, ..ClusterSettings::plain(self.replica_count()) };
         let help = "remove it: the primary puts all writes in one order, so none conflict";
         ("under a primary nothing is concurrent", help)
     }
 
-    /// A timeout of the servers. A shorter one than a second would fill the run with keepalives.
+    /// A timeout of the servers. A shorter one would fill the run with keepalives, a longer one each look-ahead.
     fn server_timeout(
         &mut self,
         written: Option<SimDuration>,
         usual: SimDuration,
         at: PathRef,
     ) -> SimDuration {
+        if written.is_some_and(|span| span > SimDuration::secs(3_600)) {
+            self.add_error(at, "this time is too long", "1h is the longest");
+            return usual;
+        }
         written.map_or(usual, |span| self.span_at_least(span, SimDuration::secs(1), "a time", at))
     }
 }

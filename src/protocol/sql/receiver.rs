@@ -65,9 +65,13 @@ impl SqlServer {
 
     /// Waits before the next attempt (PostgreSQL 5, MariaDB 3, 4).
     fn rest(&mut self, ctx: &mut SqlContext) {
+        self.rest_for(ctx.policy.connect_retry, ctx);
+    }
+
+    pub(super) fn rest_for(&mut self, pause: SimDuration, ctx: &mut SqlContext) {
         self.disconnect(ctx);
         self.upstream.state = ReceiverState::Resting;
-        self.upstream.check_at = ctx.wake_after(ctx.policy.connect_retry, SqlTimer::CheckPrimary);
+        self.upstream.check_at = ctx.wake_after(pause, SqlTimer::CheckPrimary);
     }
 
     pub(super) fn check_upstream(&mut self, ctx: &mut SqlContext) {

@@ -114,6 +114,7 @@ pub(super) fn write_findings() -> Vec<String> {
         WriteFinding::Beside { node, sibling: Arc::clone(&fig) },
         WriteFinding::Hidden(vec![NYC]),
         WriteFinding::Merged(vec![NYC]),
+        WriteFinding::Logged(vec![AMS]),
         WriteFinding::HeldNowhere,
     ];
     let ended = endings.map(|ending| WriteFinding::Ended(ending, vec![(LON, at)]));

@@ -29,9 +29,9 @@ pub enum FailoverManager {
 pub struct PatroniConfig {
     /// The life of the leader lock: at least `loop_wait` and twice `retry_timeout`. Default: 30s.
     pub ttl: Option<SimDuration>,
-    /// The time between two rounds: 1s or more. Default: 10s.
+    /// The time between two rounds: 1s to 1h. Default: 10s.
     pub loop_wait: Option<SimDuration>,
-    /// How long the leader tries to reach etcd before it stops its database: 1s or more. Default: 10s.
+    /// How long the leader tries to reach etcd before it stops its database: 1s to 1h. Default: 10s.
     pub retry_timeout: Option<SimDuration>,
     /// A standby may take over if it lacks no more than this of the position in etcd. Default: 1MiB.
     pub maximum_lag_on_failover: Option<ByteSize>,
@@ -62,11 +62,8 @@ impl PresetResolver<'_> {
             return None;
         }
         let config = written.cloned().unwrap_or_default();
-        let mut time = |written: Option<SimDuration>, usual, key| {
-            let usual = SimDuration::secs(usual);
-            written
-                .map_or(usual, |span| self.span_at_least(span, SimDuration::secs(1), "a time", &at.key(key)))
-        };
+        let mut time =
+            |written, usual, key| self.server_timeout(written, SimDuration::secs(usual), &at.key(key));
         let (ttl, loop_wait) = (time(config.ttl, 30, "ttl"), time(config.loop_wait, 10, "loop_wait"));
         let retry_timeout = time(config.retry_timeout, 10, "retry_timeout");
         let least = SimDuration(loop_wait.0 + 2 * retry_timeout.0);
