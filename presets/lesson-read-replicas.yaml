@@ -64,6 +64,5 @@ script:
   - say: "Second remedy: no write waits, and Ann reads from the primary. She sees Lima at once, but the primary does all the work."
     claim: {all: [{read: last, returns: Lima}, {write: last, took: {at_most: 10ms}}, {replica: db2, key: city, holds: Cork}]}
     note: Many applications do this only for some seconds after a user's write. The token of the last lesson works here too.
-  - until: converged
 
 expect: [converged]

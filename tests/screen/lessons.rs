@@ -31,7 +31,7 @@ fn has_without(pty: &Pty, text: &str, other: &str) {
 #[test]
 fn a_course_goes_on_next_week_at_the_same_question() {
     let folder = folder("course");
-    let mut pty = start(at_home(&folder, &["lesson", "timeouts", "8"]), 80, 24);
+    let mut pty = start(at_home(&folder, &["lesson", "timeouts", "9"]), 80, 24);
     pty.send("n");
     pty.wait_text("A partition cuts New York off");
     let mut notes = Pty::start(at_home(&folder, &["notes"]), 80, 24);
