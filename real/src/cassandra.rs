@@ -35,7 +35,7 @@ use crate::{
     process::Process,
     record::ServerEvent,
     run_environment::RunEnvironment,
-    servers::{RealCluster, ServerReply, UnsupportedStep},
+    servers::{RealCluster, ServerReply, StepError},
 };
 
 /// The ports for other nodes and for clients.
@@ -218,7 +218,7 @@ impl<'a> Cassandra<'a> {
             }
         };
         let program = self.java.node(&self.folder(node), self.jmx_port(node));
-        self.processes[node.index()] = Some(Process::spawn_server(program, listen)?);
+        self.processes[node.index()] = Some(Process::spawn_server(&program, listen)?);
         Ok(())
     }
 
@@ -244,15 +244,19 @@ impl<'a> Cassandra<'a> {
         sender
     }
 
-    fn repair(&self) -> Result<(), UnsupportedStep> {
+    fn repair(&self) -> Result<(), StepError> {
         let lives = |node: &NodeId| self.processes[node.index()].is_some() && !self.frozen.contains_key(node);
-        let node = self.nodes().find(lives).ok_or(UnsupportedStep("nobody is there to repair"))?;
+        let node = self.nodes().find(lives).ok_or(StepError::Unsupported("nobody is there to repair"))?;
         let repair = || {
             let mut program = self.java.nodetool(&self.folder(node), self.jmx_port(node));
             program.args(["repair", "-full", "lab"]).output().is_ok_and(|output| output.status.success())
         };
         // The others may not know a node that has just come back.
-        if (0..5).any(|_| repair()) { Ok(()) } else { Err(UnsupportedStep("`nodetool repair` failed")) }
+        if (0..5).any(|_| repair()) {
+            Ok(())
+        } else {
+            Err(StepError::Unsupported("`nodetool repair` failed"))
+        }
     }
 
     /// The node's own value.
@@ -283,7 +287,7 @@ impl RealCluster for Cassandra<'_> {
         &self,
         operation: &ClientOperation,
         at: NodeId,
-    ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, UnsupportedStep> {
+    ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, StepError> {
         let request = CassandraRequest::new(operation, self.scenario, &self.settings, self.epoch)?;
         let at = self.environment.server_address(at, PORT);
         Ok(Box::new(move || request.send(at)))
@@ -314,14 +318,16 @@ impl RealCluster for Cassandra<'_> {
         self.frozen.is_empty() && (0..self.scenario.keys.len()).map(KeyId::at).all(same)
     }
 
-    fn apply_fault(&mut self, fault: NodeFault, node: NodeId) -> Result<(), UnsupportedStep> {
-        let failed = |_: io::Error| UnsupportedStep("it did not start again");
+    fn apply_fault(&mut self, fault: NodeFault, node: NodeId) -> Result<(), StepError> {
+        let failed = |_: io::Error| StepError::Unsupported("it did not start again");
         let signal = |process: &Option<Process>, signal: Signal| {
             process.as_ref().map_or(Err(ErrorKind::NotFound.into()), |process| process.signal(signal))
         };
         match fault {
             NodeFault::Crash => self.processes[node.index()] = None,
-            NodeFault::Destroy => return Err(UnsupportedStep("a new machine would have to bootstrap first")),
+            NodeFault::Destroy => {
+                return Err(StepError::Unsupported("a new machine would have to bootstrap first"));
+            }
             NodeFault::Stop => {
                 drop(signal(&self.processes[node.index()], Signal::TERM));
                 self.processes[node.index()].take().iter_mut().for_each(Process::wait);
@@ -341,13 +347,13 @@ impl RealCluster for Cassandra<'_> {
         Ok(())
     }
 
-    fn apply_command(&mut self, command: &Command) -> Result<(), UnsupportedStep> {
+    fn apply_command(&mut self, command: &Command) -> Result<(), StepError> {
         match command {
             Command::Repair(_) | Command::Set(SettingChange::AntiEntropy(Some(_))) => return self.repair(),
             Command::Set(SettingChange::AntiEntropy(None)) => {}
             Command::Set(SettingChange::WriteLevel(level)) => self.settings.write_level = *level,
             Command::Set(SettingChange::ReadLevel(level)) => self.settings.read_level = *level,
-            _ => return Err(UnsupportedStep("Cassandra has no such thing, or not while it runs")),
+            _ => return Err(StepError::Unsupported("Cassandra has no such thing, or not while it runs")),
         }
         Ok(())
     }

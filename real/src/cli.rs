@@ -143,7 +143,7 @@ fn play(system: RealSystem, preset: &str, scenario: &Scenario) -> Result<Vec<Com
     if lasts > MAX_DURATION {
         return Err(format!("it lasts {}, and real servers live in real time", record::seconds(lasts)));
     }
-    let alike = &luck::with_promotions_of(&model, scenario);
+    let alike = &luck::with_routes_of(&model, luck::with_promotions_of(&model, scenario));
     for _ in 0..MAX_ATTEMPTS {
         match play_once(system, preset, alike, lasts)? {
             Ok(real) => return Ok(luck::compare_best_seed(scenario, model, &real)),

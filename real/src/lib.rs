@@ -1,8 +1,8 @@
-//! Plays presets against real servers, beside the model: the section "Against the real ones" of `docs/systems.md`.
+//! Plays presets against real servers, beside the model: the section "Compared with real servers" of `docs/systems.md`.
 //!
 //! ```text
-//! cli ── model ───────────────────────────────── what the model says ──┐
-//!    └── play ── servers (redis, cassandra), wires ── what they did ────┴─ record: one beside the other ── table
+//! cli ── model ────────────────────────────────── what the model says ──┐
+//!    └── play ── servers (redis, cassandra, sql), proxy ── what they did ┴─ record: one beside the other ── table
 //! ```
 
 #[cfg(not(target_os = "linux"))]
@@ -22,6 +22,8 @@ pub mod record;
 pub mod redis;
 pub mod run_environment;
 pub mod servers;
+pub mod shared_memory;
 pub mod shorter;
+pub mod sql;
 pub mod system;
 pub mod table;

@@ -1,10 +1,10 @@
-//! Chance in the model and in real servers: when a server's work of every second is due, and which of several
-//! equal replicas is promoted.
+//! Chance in the model and in real servers: when a server's work of every second is due, which of several equal
+//! replicas is promoted, and which server a load balancer chooses.
 
 use laggard::{
-    action::{PrimaryPolicy, Protocol},
+    action::{Command, PrimaryPolicy, Protocol},
     base::Seed,
-    scenario::Scenario,
+    scenario::{Scenario, StepAction},
 };
 
 use crate::{
@@ -21,7 +21,7 @@ pub fn compare_best_seed(scenario: &Scenario, model: RunRecord, real: &RunRecord
     let others = (1..SEEDS).map(|seed| model::play(scenario, Seed(seed)));
     let all = [model].into_iter().chain(others).map(|model| record::compare(scenario, &model, real));
     let weight = |row: &ComparisonRow| match row.verdict {
-        ComparisonResult::Same | ComparisonResult::NotComparable => 0,
+        ComparisonResult::Same | ComparisonResult::SameUntimed | ComparisonResult::NotComparable => 0,
         ComparisonResult::DifferentTime => 1,
         ComparisonResult::Different => 100,
     };
@@ -38,6 +38,21 @@ pub fn with_promotions_of(model: &RunRecord, scenario: &Scenario) -> Scenario {
             model.events.iter().filter(|news| equal && news.kind == ServerEventKind::BecamePrimary);
         for (priority, news) in (1..).zip(promoted) {
             policy.priorities[news.node.index()] = priority;
+        }
+    }
+    scenario
+}
+
+/// No real balancer stands before SQL servers. Each request goes to the server that the model's has chosen.
+pub fn with_routes_of(model: &RunRecord, mut scenario: Scenario) -> Scenario {
+    if scenario.settings.sql().is_some() {
+        for (step, node) in &model.routes {
+            if let StepAction::Do(command) | StepAction::Request { command, .. } =
+                &mut scenario.script[*step].action
+                && let Command::Submit(operation) = command
+            {
+                operation.node = Some(*node);
+            }
         }
     }
     scenario

@@ -4,15 +4,20 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use laggard::{
     action::Command,
-    base::{RunPosition, Seed, SimDuration, SimTime},
+    base::{NodeId, RunPosition, Seed, SimDuration, SimTime},
     check::Verdict,
     lab::run,
-    protocol::primary::{ReplicationEvent as Told, Resync},
+    protocol::{
+        primary::{ReplicationEvent as Told, Resync},
+        sql::{ProcessState, ServerPool, SqlRole},
+    },
     scenario::{Scenario, ScriptStep, StepAction},
-    sim::EventKind,
+    sim::{EventKind, NodeStatus, OperationOutcome, Simulation},
 };
 
-use crate::record::{RecordedOutcome, RunRecord, ServerEvent, ServerEventKind, last_action};
+use crate::record::{
+    RecordedOutcome, RunRecord, ServerEvent, ServerEventKind, ServerRole, describe_held, last_action,
+};
 
 pub fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
     let submits = |(place, step): (usize, &ScriptStep)| match &step.action {
@@ -21,12 +26,20 @@ pub fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
     };
     let mut asks = scenario.script.iter().enumerate().filter_map(submits);
     let (mut asked, mut events, mut record) = (BTreeMap::new(), Vec::new(), RunRecord::default());
-    let report = run(&Arc::new(scenario.clone()), seed, |_, fact| match &fact.kind {
-        EventKind::Asked { op, .. } => drop(asks.next().map(|place| asked.insert(*op, (place, fact.at.at)))),
+    let report = run(&Arc::new(scenario.clone()), seed, |timeline, fact| match &fact.kind {
+        EventKind::Asked { op, node, .. } => {
+            if let Some(place) = asks.next() {
+                asked.insert(*op, (place, fact.at.at));
+                record.routes.insert(place, *node);
+                if scenario.settings.sql().is_some_and(|policy| policy.routing.max_lag.is_some()) {
+                    record.within_max_lag.insert(place, timeline.simulation().offered(ServerPool::Replica));
+                }
+            }
+        }
         EventKind::Answered { op, outcome } => {
             if let Some((place, since)) = asked.get(op) {
                 let took = to_duration(fact.at.at.since(*since));
-                record.answers.insert(*place, (RecordedOutcome::from(outcome), took));
+                record.answers.insert(*place, (recorded_outcome(scenario, outcome), took));
             }
         }
         EventKind::Replication { node, news } if fact.at.step > 0 => {
@@ -55,7 +68,28 @@ pub fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
     record.lost_writes =
         losses.iter().map(|loss| format!("{} = {}", scenario.keys[loss.key.index()], loss.value)).collect();
     record.lost_writes.sort();
+    let simulation = report.timeline.simulation();
+    record.last_states = simulation.node_ids().filter_map(|node| last_state(simulation, node)).collect();
     record
+}
+
+fn recorded_outcome(scenario: &Scenario, outcome: &OperationOutcome) -> RecordedOutcome {
+    let policy = scenario.settings.sql();
+    policy.map_or_else(|| outcome.into(), |policy| RecordedOutcome::of_sql(outcome, policy.dialect))
+}
+
+/// `None` unless it is a SQL server.
+fn last_state(simulation: &Simulation, node: NodeId) -> Option<String> {
+    let server = simulation.sql_view(node)?;
+    let is_away = simulation.status(node) != NodeStatus::Up
+        || matches!(server.process, ProcessState::Stopped | ProcessState::Killed);
+    let role = match server.role {
+        _ if is_away => ServerRole::Away,
+        SqlRole::Standby if server.fault.is_some() => ServerRole::Stranded,
+        SqlRole::Standby => ServerRole::Standby,
+        SqlRole::Primary | SqlRole::Promoting(_) => ServerRole::Primary,
+    };
+    Some(role.describe(simulation.scenario(), |key| describe_held(simulation.held(node, key))))
 }
 
 fn event_kind(news: &Told) -> Option<ServerEventKind> {

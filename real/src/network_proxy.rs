@@ -76,6 +76,12 @@ impl NetworkProxy {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// True if a partition blocks either direction.
+    pub fn is_cut(&self, one: NodeId, other: NodeId) -> bool {
+        let partitions = &self.lock_state().partitions;
+        partitions.blocks(one, other) || partitions.blocks(other, one)
+    }
+
     /// Executes a command about links; false for any other command.
     pub fn execute(&self, command: &Command) -> bool {
         let mut links = self.lock_state();
@@ -106,22 +112,55 @@ impl NetworkProxy {
     /// Listens for the others at the address that each server announces.
     pub fn listen(self: &Arc<Self>, environment: &RunEnvironment, nodes: usize, port: u16) -> io::Result<()> {
         for node in (0..nodes).map(NodeId::at) {
-            let (listener, own) = (
-                TcpListener::bind(environment.proxy_address(node, port))?,
-                environment.server_address(node, port),
-            );
-            let (wires, address) = (Arc::clone(self), listener.local_addr()?);
-            let proxy = thread::spawn(move || {
-                for stream in
-                    listener.incoming().flatten().take_while(|_| !wires.closed.load(Ordering::Relaxed))
-                {
-                    let from = calling_node(&stream);
-                    let (Some(from), Ok(there)) = (from, TcpStream::connect(own)) else { continue };
-                    drop(wires.connect((from, node), &stream, &there));
+            let own = environment.server_address(node, port);
+            self.accept_at(environment.proxy_address(node, port), move |proxy, stream| {
+                if let (Some(from), Ok(there)) = (calling_node(&stream), TcpStream::connect(own)) {
+                    drop(proxy.connect((from, node), &stream, &there));
                 }
-            });
-            self.listeners.lock().unwrap_or_else(PoisonError::into_inner).push((address, proxy));
+            })?;
         }
+        Ok(())
+    }
+
+    /// Listens at an address for each pair of servers. A server learns of a call only when the link is whole:
+    /// MariaDB speaks first, and would not wait for the heal.
+    pub fn listen_by_link(
+        self: &Arc<Self>,
+        environment: &RunEnvironment,
+        nodes: usize,
+        port: u16,
+    ) -> io::Result<()> {
+        let all = || (0..nodes).map(NodeId::at);
+        for (from, to) in all().flat_map(|from| all().map(move |to| (from, to))) {
+            let own = environment.server_address(to, port);
+            self.accept_at(environment.link_address(from, to, port), move |proxy, stream| {
+                let proxy = Arc::clone(proxy);
+                thread::spawn(move || {
+                    let request = Packet { sent_at: now(), delay: Duration::ZERO, bytes: Vec::new() };
+                    proxy.wait((from, to), &request, FIRST_RETRANSMIT_TIMEOUT);
+                    // After the end, the address may belong to another run.
+                    if !proxy.closed.load(Ordering::Relaxed) {
+                        drop(TcpStream::connect(own).and_then(|it| proxy.connect((from, to), &stream, &it)));
+                    }
+                });
+            })?;
+        }
+        Ok(())
+    }
+
+    fn accept_at(
+        self: &Arc<Self>,
+        address: SocketAddr,
+        on_call: impl Fn(&Arc<Self>, TcpStream) + Send + 'static,
+    ) -> io::Result<()> {
+        let (listener, proxy) = (TcpListener::bind(address)?, Arc::clone(self));
+        let thread = thread::spawn(move || {
+            for stream in listener.incoming().flatten().take_while(|_| !proxy.closed.load(Ordering::Relaxed))
+            {
+                on_call(&proxy, stream);
+            }
+        });
+        self.listeners.lock().unwrap_or_else(PoisonError::into_inner).push((address, thread));
         Ok(())
     }
 

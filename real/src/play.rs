@@ -19,7 +19,7 @@ use crate::{
     model::to_duration,
     network_proxy::NetworkProxy,
     record::{RecordedOutcome, RunRecord, last_action},
-    servers::{RealCluster, ServerReply, UnsupportedStep},
+    servers::{RealCluster, ServerReply, StepError},
 };
 
 /// The interval at which conditions are checked.
@@ -41,6 +41,9 @@ struct PresetPlayer<'a> {
     pending: BTreeMap<ClientId, (usize, PendingRequest)>,
     writes: Vec<TrackedWrite>,
     last_read: Option<String>,
+    /// The start of this step's command to a SQL server. In the model that step ends at once, and the next one
+    /// waits. Here the command's time counts for the next step, too.
+    command_began: Option<Duration>,
 }
 
 struct PendingRequest {
@@ -67,15 +70,26 @@ pub fn play(
 ) -> Result<RunRecord, &'static str> {
     let started_at = servers.started_at();
     let (record, pending, writes) = (RunRecord::default(), BTreeMap::new(), Vec::new());
-    let mut player =
-        PresetPlayer { scenario, servers, proxy, started_at, record, pending, writes, last_read: None };
+    let mut player = PresetPlayer {
+        scenario,
+        servers,
+        proxy,
+        started_at,
+        record,
+        pending,
+        writes,
+        last_read: None,
+        command_began: None,
+    };
     for (index, step) in scenario.script.iter().enumerate() {
         match player.perform(index, step) {
             Ok(true) => {}
             Ok(false) => drop(player.record.failures.insert(step.line, "waited in vain".into())),
-            Err(UnsupportedStep(why)) => drop(player.record.skipped.insert(index, why.into())),
+            Err(StepError::Unsupported(why)) => drop(player.record.skipped.insert(index, why.into())),
+            Err(StepError::Failed(why)) => drop(player.record.failures.insert(step.line, why)),
         }
-        player.record.step_ends.push(player.started_at.elapsed());
+        let end = player.command_began.take().unwrap_or_else(|| player.started_at.elapsed());
+        player.record.step_ends.push(end);
         player.collect_replies();
         if let Some(claim) = &step.claim {
             player.check_condition(step.line, claim);
@@ -88,6 +102,7 @@ pub fn play(
         player.check_condition(expectation.line, &expectation.condition);
     }
     player.record.lost_writes = player.lost_writes();
+    player.record.last_states = player.nodes().filter_map(|node| player.last_state(node)).collect();
     let PresetPlayer { servers, mut record, .. } = player;
     record.events = servers.events();
     for news in &mut record.events {
@@ -101,7 +116,7 @@ pub fn play(
 
 impl PresetPlayer<'_> {
     /// True if the step's condition holds.
-    fn perform(&mut self, index: usize, step: &ScriptStep) -> Result<bool, UnsupportedStep> {
+    fn perform(&mut self, index: usize, step: &ScriptStep) -> Result<bool, StepError> {
         let before = self.record.step_ends.last().copied().unwrap_or_default();
         match &step.timing {
             StepTiming::Next => {}
@@ -138,7 +153,7 @@ impl PresetPlayer<'_> {
         thread::sleep(until.saturating_sub(self.started_at.elapsed()));
     }
 
-    fn wait(&mut self, condition: &Condition, limit: Duration) -> Result<bool, UnsupportedStep> {
+    fn wait(&mut self, condition: &Condition, limit: Duration) -> Result<bool, StepError> {
         let since = now();
         loop {
             self.collect_replies();
@@ -147,12 +162,13 @@ impl PresetPlayer<'_> {
                     thread::sleep(POLL_INTERVAL);
                 }
                 Some(holds) => return Ok(holds),
-                None => return Err(UnsupportedStep(NOT_OBSERVABLE)),
+                None => return Err(StepError::Unsupported(NOT_OBSERVABLE)),
             }
         }
     }
 
-    fn execute(&mut self, command: &Command) -> Result<(), UnsupportedStep> {
+    fn execute(&mut self, command: &Command) -> Result<(), StepError> {
+        self.command_began = self.scenario.settings.sql().map(|_| self.started_at.elapsed());
         match command {
             Command::Fault(fault, node) => self.servers.apply_fault(*fault, *node),
             Command::Join(_) | Command::Leave(_) | Command::AddKey(_) => Ok(()),
@@ -167,11 +183,14 @@ impl PresetPlayer<'_> {
         index: usize,
         operation: &ClientOperation,
         patience: Duration,
-    ) -> Result<(), UnsupportedStep> {
+    ) -> Result<(), StepError> {
         // A client does one thing at a time.
         self.wait_for_reply(operation.client, Duration::MAX);
         let home = self.scenario.client(operation.client).map_or(NodeId(0), |client| client.node);
         let at = operation.node.unwrap_or(home);
+        if operation.action == KeyOperation::Read {
+            self.record.within_max_lag.extend(self.servers.standbys_within_max_lag().map(|it| (index, it)));
+        }
         let request = self.servers.prepare_request(operation, at)?;
         let (tell, reply) = mpsc::channel();
         let since = now();
@@ -209,7 +228,7 @@ impl PresetPlayer<'_> {
             KeyOperation::Update(_) => reply.value.clone(),
         };
         let acknowledged = matches!(reply.outcome, RecordedOutcome::Written | RecordedOutcome::Waited(_));
-        if let (Some(value), true) = (value, acknowledged || reply.outcome == RecordedOutcome::Unknown) {
+        if let (Some(value), true) = (value, acknowledged || reply.outcome.is_uncertain()) {
             let (key, at) = (request.operation.key, request.at);
             self.writes.push(TrackedWrite { key, value, previous: reply.previous, client, at, acknowledged });
         }
@@ -230,6 +249,11 @@ impl PresetPlayer<'_> {
 
     fn keys(&self) -> impl Iterator<Item = KeyId> + use<> {
         (0..self.scenario.keys.len()).map(KeyId::at)
+    }
+
+    fn last_state(&self, node: NodeId) -> Option<String> {
+        let value = |key| self.servers.local_value(node, key).unwrap_or_default();
+        Some(self.servers.role(node)?.describe(self.scenario, value))
     }
 
     fn converged(&self) -> bool {
@@ -263,9 +287,7 @@ impl PresetPlayer<'_> {
             Condition::Refused(wanted) => {
                 wanted.contains(count(|answer| matches!(answer, RecordedOutcome::Refused(_))))
             }
-            Condition::TimedOut(wanted) => {
-                wanted.contains(count(|answer| *answer == RecordedOutcome::Unknown))
-            }
+            Condition::TimedOut(wanted) => wanted.contains(count(RecordedOutcome::is_uncertain)),
             Condition::Elapsed(span) => self.started_at.elapsed() >= to_duration(*span),
             Condition::All(parts) => return all_hold(parts.iter().map(|part| self.holds(part))),
             Condition::Any(parts) => {

@@ -8,7 +8,9 @@ use std::{
 
 use laggard::{
     action::Command,
-    base::NodeId,
+    base::{KeyId, NodeId},
+    data::KeyState,
+    protocol::sql::{SqlError, policy::SqlDialect},
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
     sim::OperationOutcome,
 };
@@ -23,6 +25,22 @@ pub enum RecordedOutcome {
     Refused(String),
     /// The client does not know whether it happened.
     Unknown,
+    /// The same, and the client has this error code.
+    Disconnected(String),
+}
+
+/// The refusal of an address at which no server listens.
+pub const NO_SERVER: &str = "nobody there";
+
+/// The part that a SQL server plays.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ServerRole {
+    Primary,
+    Standby,
+    /// A standby that an error keeps from following its primary.
+    Stranded,
+    /// It is down or frozen.
+    Away,
 }
 
 /// An event at a server that no step caused.
@@ -56,6 +74,12 @@ pub struct RunRecord {
     pub events: Vec<ServerEvent>,
     /// Acknowledged writes that no server has any more.
     pub lost_writes: Vec<String>,
+    /// By step: the server that got the request. Only the model records it.
+    pub routes: BTreeMap<usize, NodeId>,
+    /// By step that reads: the SQL standbys whose monitored lag is at most `max_lag`, if the preset sets it.
+    pub within_max_lag: BTreeMap<usize, Vec<NodeId>>,
+    /// By SQL server: its role and its rows in the end.
+    pub last_states: Vec<String>,
 }
 
 /// One line of the comparison.
@@ -70,6 +94,8 @@ pub struct ComparisonRow {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ComparisonResult {
     Same,
+    /// The same; the times are not compared.
+    SameUntimed,
     /// The same, at another time.
     DifferentTime,
     Different,
@@ -80,11 +106,15 @@ pub enum ComparisonResult {
 impl ComparisonResult {
     pub fn mark(self) -> char {
         match self {
-            Self::Same => ' ',
+            Self::Same | Self::SameUntimed => ' ',
             Self::DifferentTime => '~',
             Self::Different => 'X',
             Self::NotComparable => '-',
         }
+    }
+
+    pub fn agrees(self) -> bool {
+        matches!(self, Self::Same | Self::SameUntimed)
     }
 
     /// Compares two results with their times.
@@ -96,10 +126,6 @@ impl ComparisonResult {
             (None, _) | (_, None) => Self::Different,
         }
     }
-
-    fn of_text(model: &str, real: &str) -> Self {
-        if model == real { Self::Same } else { Self::Different }
-    }
 }
 
 impl fmt::Display for RecordedOutcome {
@@ -110,8 +136,16 @@ impl fmt::Display for RecordedOutcome {
             Self::Found(value) => f.write_str(value),
             Self::Refused(why) => f.write_str(why),
             Self::Unknown => f.write_str("no answer"),
+            Self::Disconnected(code) => write!(f, "{code}, disconnected"),
         }
     }
+}
+
+/// The value of a key, as a real server shows it.
+pub fn describe_held(held: &KeyState) -> String {
+    let versions = held.versions().iter().filter(|version| !version.value.is_tombstone());
+    let values: Vec<_> = versions.flat_map(|version| version.value.elements()).cloned().collect();
+    PredictionChoice::describe(&values)
 }
 
 impl From<&OperationOutcome> for RecordedOutcome {
@@ -119,20 +153,53 @@ impl From<&OperationOutcome> for RecordedOutcome {
         match outcome {
             OperationOutcome::Written(_) => Self::Written,
             OperationOutcome::Waited { replicas, .. } => Self::Waited(u64::from(*replicas)),
-            OperationOutcome::Found(held) => {
-                let versions = held.versions().iter().filter(|version| !version.value.is_tombstone());
-                let values: Vec<_> = versions.flat_map(|version| version.value.elements()).cloned().collect();
-                Self::Found(PredictionChoice::describe(&values))
-            }
+            OperationOutcome::Found(held) => Self::Found(describe_held(held)),
             OperationOutcome::NotPrimary { .. } => Self::Refused("READONLY".into()),
             OperationOutcome::PrimaryUnreachable => Self::Refused("MASTERDOWN".into()),
             OperationOutcome::NoReplicas { .. } => Self::Refused("NOREPLICAS".into()),
             OperationOutcome::Unavailable { .. } => Self::Refused("Unavailable".into()),
-            OperationOutcome::CoordinatorDown => Self::Refused("nobody there".into()),
+            OperationOutcome::CoordinatorDown => Self::Refused(NO_SERVER.into()),
             OperationOutcome::ConditionFailed { .. } => Self::Refused("there was one".into()),
             refused if refused.is_refusal() => Self::Refused("refused".into()),
             _ => Self::Unknown,
         }
+    }
+}
+
+impl RecordedOutcome {
+    /// The outcome with the error code of a SQL database.
+    pub fn of_sql(outcome: &OperationOutcome, dialect: SqlDialect) -> Self {
+        let code = match (outcome, dialect) {
+            (OperationOutcome::Sql(error), _) => error.code(dialect),
+            (OperationOutcome::CoordinatorDown, SqlDialect::Mariadb) => Some("2002"),
+            (OperationOutcome::CoordinatorCrashed, SqlDialect::Mariadb) => Some("2013"),
+            _ => None,
+        };
+        match code {
+            Some(code) if outcome.is_uncertain() => Self::Disconnected(code.to_owned()),
+            Some(code) => Self::Refused(code.to_owned()),
+            // The application gives up when its timeout has passed.
+            None if *outcome == OperationOutcome::Sql(SqlError::PositionNotReached) => Self::Unknown,
+            None => Self::from(outcome),
+        }
+    }
+
+    pub fn is_uncertain(&self) -> bool {
+        matches!(self, Self::Unknown | Self::Disconnected(_))
+    }
+}
+
+impl ServerRole {
+    /// The role, and the value of each key at that server.
+    pub fn describe(self, scenario: &Scenario, value: impl Fn(KeyId) -> String) -> String {
+        let role = match self {
+            Self::Primary => "primary",
+            Self::Standby => "standby",
+            Self::Stranded => "stranded",
+            Self::Away => return "no answer".to_owned(),
+        };
+        let values: Vec<String> = (0..scenario.keys.len()).map(KeyId::at).map(value).collect();
+        format!("{role}: {}", values.join(", "))
     }
 }
 
@@ -176,51 +243,35 @@ pub fn seconds(time: Duration) -> String {
     format!("{:.1} s", time.as_secs_f64())
 }
 
-/// Compares everything observable: step by step, then the servers' own events, then the lost writes.
+/// Compares everything observable: step by step, then the servers' own events, their last states and the lost
+/// writes.
 pub fn compare(scenario: &Scenario, model: &RunRecord, real: &RunRecord) -> Vec<ComparisonRow> {
-    let mut rows = Vec::new();
+    let (mut rows, mut is_timed) = (Vec::new(), true);
     for (place, step) in scenario.script.iter().enumerate() {
-        let what = step.text.clone();
-        if let Some(why) = real.skipped.get(&place) {
-            rows.push(ComparisonRow {
-                what,
-                model: "-".into(),
-                real: why.clone(),
-                verdict: ComparisonResult::NotComparable,
-            });
-            continue;
+        // After a partition the times of SQL servers depend on TCP, which the proxy ends.
+        let is_partition = matches!(step.action, StepAction::Do(Command::Partition { .. }));
+        is_timed &= !(is_partition && scenario.settings.sql().is_some());
+        if let (Some(one), Some(other)) = (model.within_max_lag.get(&place), real.within_max_lag.get(&place))
+        {
+            let what = format!("standbys within max_lag before {}", step.text);
+            rows.push(compare_texts(what, list_names(scenario, one), list_names(scenario, other)));
         }
-        let waits =
-            matches!(step.action, StepAction::Until(..)) || matches!(step.timing, StepTiming::When(..));
-        match (model.answers.get(&place), real.answers.get(&place)) {
-            (None, None) if waits => {
-                rows.push(compare_times(what, model.step_duration(place), real.step_duration(place)));
-            }
-            (None, None) => {}
-            (one, other) => {
-                let words = |it: Option<&(RecordedOutcome, Duration)>| match it {
-                    Some((answer, took)) if took.as_millis() < 250 => answer.to_string(),
-                    Some((answer, took)) => format!("{answer} after {}", seconds(*took)),
-                    None => "never asked".to_owned(),
-                };
-                let verdict = ComparisonResult::of(one.cloned(), other.cloned());
-                rows.push(ComparisonRow { what, model: words(one), real: words(other), verdict });
-            }
+        let Some(mut row) = compare_step(place, step, model, real) else { continue };
+        if !is_timed && matches!(row.verdict, ComparisonResult::Same | ComparisonResult::DifferentTime) {
+            row.verdict = ComparisonResult::SameUntimed;
         }
+        rows.push(row);
     }
     let wrong: BTreeSet<usize> = model.failures.keys().chain(real.failures.keys()).copied().collect();
     rows.extend(wrong.into_iter().map(|line| compare_claims(line, model, real)));
     rows.extend(compare_events(scenario, model, real));
+    for ((replica, model), real) in scenario.replicas.iter().zip(&model.last_states).zip(&real.last_states) {
+        rows.push(compare_texts(format!("{} in the end", replica.name), model.clone(), real.clone()));
+    }
     let lost = |record: &RunRecord| {
         if record.lost_writes.is_empty() { "nothing".into() } else { record.lost_writes.join(", ") }
     };
-    let (model, real) = (lost(model), lost(real));
-    rows.push(ComparisonRow {
-        what: "lost in the end".into(),
-        verdict: ComparisonResult::of_text(&model, &real),
-        model,
-        real,
-    });
+    rows.push(compare_texts("lost in the end".into(), lost(model), lost(real)));
     // The table tells events apart by their subjects.
     for place in 1..rows.len() {
         let before = rows[..place].iter().filter(|row| row.what.starts_with(&rows[place].what)).count();
@@ -229,6 +280,43 @@ pub fn compare(scenario: &Scenario, model: &RunRecord, real: &RunRecord) -> Vec<
         }
     }
     rows
+}
+
+/// `None` if the step has neither an answer nor a time of its own.
+fn compare_step(
+    place: usize,
+    step: &ScriptStep,
+    model: &RunRecord,
+    real: &RunRecord,
+) -> Option<ComparisonRow> {
+    let what = step.text.clone();
+    if let Some(why) = real.skipped.get(&place) {
+        let verdict = ComparisonResult::NotComparable;
+        return Some(ComparisonRow { what, model: "-".into(), real: why.clone(), verdict });
+    }
+    let (one, other) = (model.answers.get(&place), real.answers.get(&place));
+    if one.is_none() && other.is_none() {
+        let waits =
+            matches!(step.action, StepAction::Until(..)) || matches!(step.timing, StepTiming::When(..));
+        return waits.then(|| compare_times(what, model.step_duration(place), real.step_duration(place)));
+    }
+    let words = |it: Option<&(RecordedOutcome, Duration)>| match it {
+        Some((answer, took)) if took.as_millis() < 250 => answer.to_string(),
+        Some((answer, took)) => format!("{answer} after {}", seconds(*took)),
+        None => "never asked".to_owned(),
+    };
+    let verdict = ComparisonResult::of(one.cloned(), other.cloned());
+    Some(ComparisonRow { what, model: words(one), real: words(other), verdict })
+}
+
+fn list_names(scenario: &Scenario, nodes: &[NodeId]) -> String {
+    let names: Vec<&str> = nodes.iter().map(|node| &*scenario.replicas[node.index()].name).collect();
+    if names.is_empty() { "none".to_owned() } else { names.join(", ") }
+}
+
+fn compare_texts(what: String, model: String, real: String) -> ComparisonRow {
+    let verdict = if model == real { ComparisonResult::Same } else { ComparisonResult::Different };
+    ComparisonRow { what, model, real, verdict }
 }
 
 /// The failed condition, claim or expectation of a line.

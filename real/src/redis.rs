@@ -35,7 +35,7 @@ use crate::{
     process::Process,
     record::{ServerEvent, ServerEventKind},
     run_environment::RunEnvironment,
-    servers::{RealCluster, ServerReply, UnsupportedStep},
+    servers::{RealCluster, ServerReply, StepError},
 };
 
 pub const PORT: u16 = 7_379;
@@ -154,7 +154,7 @@ impl<'a> Redis<'a> {
         let start = |file: &str, mode: &[&str], line: Box<dyn FnMut(&str) + Send>| {
             let mut program = Program::new("redis-server");
             program.arg(self.folder(node).join(file)).args(mode);
-            Process::spawn_server(program, line)
+            Process::spawn_server(&program, line)
         };
         let listen = || {
             let news = Arc::clone(&self.events);
@@ -268,7 +268,7 @@ impl RealCluster for Redis<'_> {
         &self,
         operation: &ClientOperation,
         at: NodeId,
-    ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, UnsupportedStep> {
+    ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, StepError> {
         let request = RedisRequest::new(operation, self.scenario)?;
         let mut places = vec![self.address(at)];
         if self.policy.writes_elsewhere == NonPrimaryWrites::Redirect {
@@ -306,8 +306,8 @@ impl RealCluster for Redis<'_> {
             && same("master_repl_offset")
     }
 
-    fn apply_fault(&mut self, fault: NodeFault, node: NodeId) -> Result<(), UnsupportedStep> {
-        let failed = |_| UnsupportedStep("it did not start again");
+    fn apply_fault(&mut self, fault: NodeFault, node: NodeId) -> Result<(), StepError> {
+        let failed = |_| StepError::Unsupported("it did not start again");
         match fault {
             NodeFault::Crash => {
                 self.processes[node.index()].clear();
@@ -342,7 +342,7 @@ impl RealCluster for Redis<'_> {
         Ok(())
     }
 
-    fn apply_command(&mut self, command: &Command) -> Result<(), UnsupportedStep> {
+    fn apply_command(&mut self, command: &Command) -> Result<(), StepError> {
         let (name, value) = match command {
             Command::Promote(node, how) => {
                 self.promote(*node, *how);
@@ -352,7 +352,7 @@ impl RealCluster for Redis<'_> {
             Command::Set(SettingChange::MaxLag(lag)) => {
                 ("min-replicas-max-lag", to_duration(*lag).as_secs().to_string())
             }
-            _ => return Err(UnsupportedStep("Redis has no such thing")),
+            _ => return Err(StepError::Unsupported("Redis has no such thing")),
         };
         for node in (0..self.processes.len()).map(NodeId::at) {
             send_command(self.address(node), &["CONFIG", "SET", name, &value]);

@@ -6,6 +6,9 @@
 //! 127.X.1.N ──► 127.X.2.M ──► 127.X.1.M
 //! server N      proxy of M    server M
 //! ```
+//!
+//! A SQL server cannot choose the address from which it calls. So the proxy has an address for each caller,
+//! 127.X.(2 + N).M.
 
 use std::{
     env, fs, io,
@@ -28,7 +31,7 @@ pub struct RunEnvironment {
     pub number: u8,
     pub folder: PathBuf,
     // Fields are dropped in this order: the folder must be gone before another run takes the addresses.
-    _cleanup: CleanupProcess,
+    pub cleanup: CleanupProcess,
     _lock: TcpListener,
 }
 
@@ -48,7 +51,7 @@ impl RunEnvironment {
         }
         let folder = env::temp_dir().join(format!("{PREFIX}{number}-{}", process::id()));
         fs::create_dir(&folder)?;
-        Ok(Self { number, _cleanup: Process::spawn_cleanup(&folder)?, folder, _lock: key })
+        Ok(Self { number, cleanup: Process::spawn_cleanup(&folder)?, folder, _lock: key })
     }
 
     /// The address of the first server; the others follow.
@@ -69,6 +72,11 @@ impl RunEnvironment {
     /// The address at which the others find it.
     pub fn proxy_address(&self, node: NodeId, port: u16) -> SocketAddr {
         self.address(2, node, port)
+    }
+
+    /// The address at which one server alone finds another.
+    pub fn link_address(&self, from: NodeId, to: NodeId, port: u16) -> SocketAddr {
+        self.address(u8::try_from(from.index() + 3).unwrap_or(u8::MAX), to, port)
     }
 }
 

@@ -1,13 +1,13 @@
 //! The interface of real servers against which presets can be played.
 
-use std::time::Instant;
+use std::{io, time::Instant};
 
 use laggard::{
     action::{ClientOperation, Command, NodeFault},
     base::{KeyId, NodeId},
 };
 
-use crate::record::{RecordedOutcome, ServerEvent};
+use crate::record::{RecordedOutcome, ServerEvent, ServerRole};
 
 /// A client's answer.
 #[derive(Debug, Clone)]
@@ -19,9 +19,20 @@ pub struct ServerReply {
     pub previous: Option<String>,
 }
 
-/// Preset features that the real servers do not have.
+/// The reason why a step was not done.
 #[derive(Debug)]
-pub struct UnsupportedStep(pub &'static str);
+pub enum StepError {
+    /// The real servers do not have this feature.
+    Unsupported(&'static str),
+    /// They have it, and it failed with this message.
+    Failed(String),
+}
+
+impl From<io::Error> for StepError {
+    fn from(error: io::Error) -> Self {
+        Self::Failed(error.to_string().replace('\n', " "))
+    }
+}
 
 pub trait RealCluster {
     /// The time at which all servers were ready.
@@ -32,7 +43,7 @@ pub trait RealCluster {
         &self,
         operation: &ClientOperation,
         at: NodeId,
-    ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, UnsupportedStep>;
+    ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, StepError>;
 
     /// A server's own value of a key; `None` if it does not answer.
     fn local_value(&self, node: NodeId, key: KeyId) -> Option<String>;
@@ -42,13 +53,23 @@ pub trait RealCluster {
 
     fn is_primary(&self, node: NodeId) -> bool;
 
+    /// `None` if the comparison of this system has no line for each server's last state.
+    fn role(&self, _node: NodeId) -> Option<ServerRole> {
+        None
+    }
+
+    /// The standbys whose monitored lag is at most `max_lag`; `None` without that setting.
+    fn standbys_within_max_lag(&self) -> Option<Vec<NodeId>> {
+        None
+    }
+
     /// True if the servers have no more work before they agree.
     fn is_settled(&self) -> bool;
 
-    fn apply_fault(&mut self, fault: NodeFault, node: NodeId) -> Result<(), UnsupportedStep>;
+    fn apply_fault(&mut self, fault: NodeFault, node: NodeId) -> Result<(), StepError>;
 
     /// Executes any other command that is not about links.
-    fn apply_command(&mut self, command: &Command) -> Result<(), UnsupportedStep>;
+    fn apply_command(&mut self, command: &Command) -> Result<(), StepError>;
 
     /// An event that makes the run meaningless.
     fn invalid_run_reason(&self) -> Option<&'static str>;

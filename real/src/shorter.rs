@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use laggard::{
+    action::Condition,
     base::SimDuration,
     scenario::{Scenario, StepAction, StepTiming},
 };
@@ -12,14 +13,9 @@ use crate::model::to_duration;
 /// Times from this length on are divided by sixty.
 const LONG: Duration = Duration::from_secs(600);
 
-/// The same preset with an hour in a minute, for the model and for real servers. Changes the pauses and the
-/// time for which hints are kept.
+/// The same preset with an hour in a minute, for the model and for real servers. Changes the pauses, the claims
+/// about elapsed time, and the time for which hints are kept.
 pub fn hours_as_minutes(scenario: &Scenario) -> Scenario {
-    let shorten = |span: &mut SimDuration| {
-        if to_duration(*span) >= LONG {
-            span.0 /= 60;
-        }
-    };
     let mut scenario = scenario.clone();
     for step in &mut scenario.script {
         if let StepTiming::After(span) | StepTiming::Since { span, .. } = &mut step.timing {
@@ -28,9 +24,25 @@ pub fn hours_as_minutes(scenario: &Scenario) -> Scenario {
         if let StepAction::Pause(span) = &mut step.action {
             shorten(span);
         }
+        step.claim.iter_mut().for_each(shorten_elapsed);
     }
     if let Some(hints) = scenario.settings.leaderless_mut().and_then(|policy| policy.hints.as_mut()) {
         shorten(&mut hints.window);
     }
     scenario
+}
+
+fn shorten(span: &mut SimDuration) {
+    if to_duration(*span) >= LONG {
+        span.0 /= 60;
+    }
+}
+
+fn shorten_elapsed(condition: &mut Condition) {
+    match condition {
+        Condition::Elapsed(span) => shorten(span),
+        Condition::All(parts) | Condition::Any(parts) => parts.iter_mut().for_each(shorten_elapsed),
+        Condition::Not(inner) => shorten_elapsed(inner),
+        _ => {}
+    }
 }

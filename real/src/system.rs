@@ -7,7 +7,10 @@ use std::{
 };
 
 use clap::ValueEnum;
-use laggard::scenario::{Scenario, systems};
+use laggard::{
+    protocol::sql::policy::SqlDialect,
+    scenario::{Scenario, systems},
+};
 
 use crate::{
     cassandra::{self, Cassandra},
@@ -15,6 +18,7 @@ use crate::{
     redis::{self, Redis},
     run_environment::RunEnvironment,
     servers::RealCluster,
+    sql::{self, SqlCluster},
 };
 
 #[derive(Debug, Clone, Copy, ValueEnum)]
@@ -23,6 +27,11 @@ pub enum RealSystem {
     Redis,
     /// Apache Cassandra, which Maven fetches the first time
     Cassandra,
+    /// PostgreSQL with streaming replication, without Patroni
+    #[value(alias = "postgresql")]
+    Postgres,
+    /// MariaDB with GTID replication
+    Mariadb,
 }
 
 impl RealSystem {
@@ -30,6 +39,8 @@ impl RealSystem {
         match self {
             Self::Redis => "redis",
             Self::Cassandra => "cassandra",
+            Self::Postgres => "postgres",
+            Self::Mariadb => "mariadb",
         }
     }
 
@@ -38,6 +49,8 @@ impl RealSystem {
         match self {
             Self::Redis => redis::version(),
             Self::Cassandra => cassandra::version(),
+            Self::Postgres => sql::version(SqlDialect::Postgres),
+            Self::Mariadb => sql::version(SqlDialect::Mariadb),
         }
     }
 
@@ -51,6 +64,10 @@ impl RealSystem {
         Ok(match self {
             Self::Redis => Box::new(Redis::start(scenario, environment, proxy)?),
             Self::Cassandra => Box::new(Cassandra::start(scenario, environment, proxy)?),
+            Self::Postgres => {
+                Box::new(SqlCluster::start(SqlDialect::Postgres, scenario, environment, proxy)?)
+            }
+            Self::Mariadb => Box::new(SqlCluster::start(SqlDialect::Mariadb, scenario, environment, proxy)?),
         })
     }
 

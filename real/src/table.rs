@@ -10,6 +10,8 @@ use std::{
 
 use crate::record::{ComparisonResult, ComparisonRow};
 
+const UNTIMED: &str = "times after the partition";
+
 /// A preset with the result of each run.
 #[derive(Debug)]
 pub struct PresetResult {
@@ -29,8 +31,13 @@ pub fn print(heading: &str, rows: &[ComparisonRow]) -> io::Result<()> {
     for row in rows {
         writeln!(out, "{} {:model$}  {:real$}  {}", row.verdict.mark(), row.model, row.real, row.what)?;
     }
-    let agree = rows.iter().filter(|row| row.verdict == ComparisonResult::Same).count();
-    writeln!(out, "\n{agree} of {} agree", rows.len())
+    let agree = rows.iter().filter(|row| row.verdict.agrees()).count();
+    let note = if has_untimed(rows) { format!("; {UNTIMED} are not compared") } else { String::new() };
+    writeln!(out, "\n{agree} of {} agree{note}", rows.len())
+}
+
+fn has_untimed(rows: &[ComparisonRow]) -> bool {
+    rows.iter().any(|row| row.verdict == ComparisonResult::SameUntimed)
 }
 
 /// Writes the table into the document. Presets outside `all` keep their lines, and the last column keeps the
@@ -81,6 +88,9 @@ fn preset_rows(name: &str, played: &PresetResult, when: &str, old: &str) -> Stri
     let all = first.len().max(differs.len());
     let agree = all - differs.len();
     line(&format!("{agree} of {all} agree"), "", &format!("{runs} runs, {when}"));
+    if has_untimed(first) {
+        line(UNTIMED, "", "*not compared*");
+    }
     for (what, model, real) in differs {
         line(&what, &model, &real);
     }
@@ -90,14 +100,14 @@ fn preset_rows(name: &str, played: &PresetResult, when: &str, old: &str) -> Stri
 /// The differences that every run had: the subject, the model, the servers.
 fn differences(runs: &[Vec<ComparisonRow>]) -> Vec<(String, String, String)> {
     let mut found: Vec<(String, String, String)> = Vec::new();
-    for row in runs.iter().flatten().filter(|row| row.verdict != ComparisonResult::Same) {
+    for row in runs.iter().flatten().filter(|row| !row.verdict.agrees()) {
         if found.iter().any(|(what, ..)| *what == row.what) {
             continue;
         }
         let same = runs.iter().flatten().filter(|other| other.what == row.what);
         let mut real: Vec<&str> = same.clone().map(|row| &*row.real).collect();
         real.dedup();
-        let lucky = runs.len() - same.filter(|row| row.verdict != ComparisonResult::Same).count();
+        let lucky = runs.len() - same.filter(|row| !row.verdict.agrees()).count();
         let luck =
             if lucky > 0 { format!(" (luck: {lucky} of {} runs agree)", runs.len()) } else { String::new() };
         found.push((row.what.clone(), row.model.clone(), real.join(", ") + &luck));

@@ -1,39 +1,24 @@
 //! The real thing, where `redis-server` is installed and there is time (`RUNS=all`): else these tests say that they were
 //! skipped.
 
-#[path = "../../tests/support/runs.rs"]
-mod runs;
+#[path = "support/tool.rs"]
+mod tool;
 
 use std::{
     env, fs,
-    io::{BufRead as _, BufReader},
     net::{Ipv4Addr, TcpStream},
     path::Path,
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
     thread,
     time::Duration,
 };
 
-use runs::runs;
+use tool::{hear, runs::runs, wait};
 
 const PRESET: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/failover.yaml");
 
 fn play() -> Option<Command> {
-    let is_there = if runs(0, 1) > 0 {
-        laggard_real::redis::version()
-    } else {
-        Err("it takes half a minute; RUNS=all does it".to_owned())
-    };
-    if let Err(why) = is_there {
-        #[expect(clippy::print_stderr, reason = "whoever runs the tests should know")]
-        {
-            eprintln!("skipped: {why}");
-        }
-        return None;
-    }
-    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard-real"));
-    command.args(["redis", "--untimed", PRESET]);
-    Some(command)
+    tool::play("redis", PRESET, laggard_real::redis::version)
 }
 
 #[test]
@@ -47,21 +32,6 @@ fn redis_and_the_model_lose_the_same_write() {
     let wrong: Vec<&str> = all.clone().filter(|line| !line.starts_with([' ', '~'])).collect();
     assert!(all.count() == 6 && wrong.is_empty(), "{wrong:?}\n{told}{warned}");
     assert!(told.contains("k = alice"), "{told}{warned}");
-}
-
-/// Waits until it says something with `sign`; gives the line.
-fn hear(child: &mut Child, sign: &str) -> String {
-    let told = BufReader::new(child.stderr.as_mut().expect("a pipe")).lines().map_while(Result::ok);
-    told.into_iter().find(|line| line.contains(sign)).expect("it says so")
-}
-
-/// Waits for what must come; far longer than it may take, since the machine may have other things to do.
-fn wait(what: &str, come: impl Fn() -> bool) {
-    let is_so = (0..1_200).any(|_| {
-        thread::sleep(Duration::from_millis(50));
-        come()
-    });
-    assert!(is_so, "{what}");
 }
 
 #[test]

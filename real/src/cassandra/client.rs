@@ -12,8 +12,8 @@ use laggard::{
 use super::cql::{self, CellValue, CqlConnection, NODE_LOCAL, QueryError};
 use crate::{
     model::to_duration,
-    record::RecordedOutcome,
-    servers::{ServerReply, UnsupportedStep},
+    record::{NO_SERVER, RecordedOutcome},
+    servers::{ServerReply, StepError},
 };
 
 /// Numbers have a column of their own. Among equal stamps the larger bytes win, and those of a number are not
@@ -82,12 +82,12 @@ impl CassandraRequest {
         scenario: &Scenario,
         settings: &ClusterSettings,
         epoch: i64,
-    ) -> Result<Self, UnsupportedStep> {
+    ) -> Result<Self, StepError> {
         let stamped = |stamp: &Timestamp| epoch + stamp.time / 1_000;
         let change = match &operation.action {
             KeyOperation::Read => None,
             KeyOperation::Write { context: CausalContext::Conditional(_), .. } | KeyOperation::Update(_) => {
-                return Err(UnsupportedStep(
+                return Err(StepError::Unsupported(
                     "the model has neither Cassandra's transactions nor its counters",
                 ));
             }
@@ -105,7 +105,7 @@ impl CassandraRequest {
             select: select(scenario, operation.key),
             column: column(scenario, operation.key),
             change,
-            level: level.ok_or(UnsupportedStep("Cassandra has no such level"))?,
+            level: level.ok_or(StepError::Unsupported("Cassandra has no such level"))?,
             timeout: to_duration(client.and_then(|client| client.timeout).unwrap_or(settings.timeout)),
         })
     }
@@ -124,7 +124,7 @@ impl CassandraRequest {
         });
         let outcome = done.unwrap_or_else(|fail| match fail {
             QueryError::Unavailable => RecordedOutcome::Refused("Unavailable".into()),
-            QueryError::ConnectionRefused => RecordedOutcome::Refused("nobody there".into()),
+            QueryError::ConnectionRefused => RecordedOutcome::Refused(NO_SERVER.into()),
             QueryError::Server(why) => RecordedOutcome::Refused(why),
             QueryError::Unknown => RecordedOutcome::Unknown,
         });

@@ -11,8 +11,8 @@ use laggard::{
 use super::resp::{RedisConnection, RedisReply};
 use crate::{
     model::to_duration,
-    record::RecordedOutcome,
-    servers::{ServerReply, UnsupportedStep},
+    record::{NO_SERVER, RecordedOutcome},
+    servers::{ServerReply, StepError},
 };
 
 #[derive(Debug)]
@@ -25,25 +25,27 @@ pub(super) struct RedisRequest {
 }
 
 impl RedisRequest {
-    pub(super) fn new(operation: &ClientOperation, scenario: &Scenario) -> Result<Self, UnsupportedStep> {
+    pub(super) fn new(operation: &ClientOperation, scenario: &Scenario) -> Result<Self, StepError> {
         let key = scenario.keys[operation.key.index()].to_string();
         let words = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect::<Vec<_>>();
         let command = match &operation.action {
             KeyOperation::Read => words(&["GET", &key]),
             KeyOperation::Write { value, .. } if value.is_tombstone() => words(&["GETDEL", &key]),
-            KeyOperation::Write { stamp: Some(_), .. } => return Err(UnsupportedStep("Redis has no stamps")),
+            KeyOperation::Write { stamp: Some(_), .. } => {
+                return Err(StepError::Unsupported("Redis has no stamps"));
+            }
             KeyOperation::Write {
                 value,
                 context: CausalContext::Conditional(WritePrecondition::Absent),
                 ..
             } => words(&["SET", &key, &value.to_string(), "NX", "GET"]),
             KeyOperation::Write { context: CausalContext::Conditional(_), .. } => {
-                return Err(UnsupportedStep("not written for Redis"));
+                return Err(StepError::Unsupported("not written for Redis"));
             }
             KeyOperation::Write { value, .. } => words(&["SET", &key, &value.to_string(), "GET"]),
             KeyOperation::Update(CrdtUpdate::Increment(by)) => words(&["INCRBY", &key, &by.to_string()]),
             KeyOperation::Update(CrdtUpdate::Decrement(by)) => words(&["DECRBY", &key, &by.to_string()]),
-            KeyOperation::Update(_) => return Err(UnsupportedStep("not written for Redis")),
+            KeyOperation::Update(_) => return Err(StepError::Unsupported("not written for Redis")),
         };
         let timeout = scenario.client(operation.client).and_then(|client| client.timeout);
         let timeout = to_duration(timeout.unwrap_or(scenario.settings.timeout));
@@ -72,7 +74,7 @@ impl RedisRequest {
         let mut connection = match RedisConnection::open(address, longest) {
             Ok(connection) => connection,
             Err(error) if error.kind() == ErrorKind::ConnectionRefused => {
-                return told(RecordedOutcome::Refused("nobody there".into()));
+                return told(RecordedOutcome::Refused(NO_SERVER.into()));
             }
             Err(_) => return told(RecordedOutcome::Unknown),
         };

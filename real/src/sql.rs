@@ -1,0 +1,316 @@
+//! A PostgreSQL or MariaDB primary and its standbys, which replicate through the proxy.
+
+mod client;
+mod database;
+mod host;
+mod limits;
+mod mariadb;
+mod postgres;
+mod session;
+
+use std::{
+    cell::RefCell,
+    collections::BTreeMap,
+    io,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use laggard::{
+    action::{ClientOperation, Command, KeyOperation, NodeFault, Protocol, SettingChange},
+    base::{ClientId, KeyId, NodeId},
+    protocol::sql::policy::{AdminOrder, AdminTask, SqlDialect, SqlPolicy},
+    scenario::Scenario,
+};
+
+pub use self::host::PORT;
+use self::{
+    client::{SessionToken, SqlRequest},
+    database::{ReplicationActivity, ReplicationStatus, SqlDatabase},
+    host::{SqlHost, wait_until},
+    mariadb::Mariadb,
+    postgres::Postgres,
+};
+use crate::{
+    clock::now,
+    model::to_duration,
+    network_proxy::NetworkProxy,
+    record::{ServerEvent, ServerRole},
+    run_environment::RunEnvironment,
+    servers::{RealCluster, ServerReply, StepError},
+};
+
+#[derive(Debug)]
+pub struct SqlCluster<'a> {
+    scenario: &'a Scenario,
+    /// The settings as the steps have changed them.
+    policy: SqlPolicy,
+    database: Arc<dyn SqlDatabase>,
+    hosts: Vec<SqlHost<'a>>,
+    proxy: Arc<NetworkProxy>,
+    /// The data of each frozen server.
+    frozen: BTreeMap<NodeId, Vec<Option<String>>>,
+    tokens: RefCell<BTreeMap<ClientId, Arc<SessionToken>>>,
+    started_at: Instant,
+}
+
+fn find_database(dialect: SqlDialect) -> Result<Arc<dyn SqlDatabase>, String> {
+    Ok(match dialect {
+        SqlDialect::Postgres => Arc::new(Postgres::find()?),
+        SqlDialect::Mariadb => Arc::new(Mariadb::find()?),
+    })
+}
+
+/// The version of the installed server; without one, advice how to install it.
+pub fn version(dialect: SqlDialect) -> Result<String, String> {
+    find_database(dialect).map(|database| database.version())
+}
+
+impl<'a> SqlCluster<'a> {
+    /// Starts the servers. Returns when all standbys are connected and hold the preset's data.
+    pub fn start(
+        dialect: SqlDialect,
+        scenario: &'a Scenario,
+        environment: &'a RunEnvironment,
+        proxy: &Arc<NetworkProxy>,
+    ) -> Result<Self, String> {
+        let policy = scenario.settings.sql().filter(|policy| policy.dialect == dialect);
+        let policy = policy.ok_or("it is a preset of another system")?.clone();
+        let database = find_database(dialect)?;
+        limits::check(scenario, &policy, &*database)?;
+        let (hosts, proxy, frozen) = (Vec::new(), Arc::clone(proxy), BTreeMap::new());
+        let mut cluster = Self {
+            scenario,
+            policy,
+            database,
+            hosts,
+            proxy,
+            frozen,
+            tokens: RefCell::default(),
+            started_at: now(),
+        };
+        cluster.start_cluster(environment).map_err(|error| format!("the servers did not start: {error}"))?;
+        Ok(cluster)
+    }
+
+    fn start_cluster(&mut self, environment: &'a RunEnvironment) -> io::Result<()> {
+        self.proxy.listen_by_link(environment, self.scenario.replicas.len(), PORT)?;
+        for node in self.nodes() {
+            self.hosts
+                .push(SqlHost::new(node, environment, |folder, user| self.database.client(folder, user))?);
+        }
+        let primary = self.policy.servers.initial_primary;
+        let host = &mut self.hosts[primary.index()];
+        self.database.create(host, &self.policy)?;
+        for (key, value) in &self.scenario.initial {
+            host.query(&client::insert_statement(*key, value))?;
+        }
+        for node in self.nodes().filter(|node| *node != primary) {
+            self.replace_data(node, primary, AdminTask::Copy)?;
+        }
+        if let Some(host) = self.hosts.iter().find(|host| !host.is_running()) {
+            return Err(io::Error::other(host.log()));
+        }
+        let is_connected = |node| node == primary || self.monitored_lag(node).is_some();
+        wait_until(|| self.is_settled() && self.nodes().all(is_connected))?;
+        self.started_at = now();
+        Ok(())
+    }
+
+    fn nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (0..self.scenario.replicas.len()).map(NodeId::at)
+    }
+
+    /// `None` if the server is down or frozen.
+    fn answering(&self, node: NodeId) -> Option<&SqlHost<'a>> {
+        Some(&self.hosts[node.index()]).filter(|host| host.is_running() && !self.frozen.contains_key(&node))
+    }
+
+    fn status(&self, node: NodeId) -> Option<ReplicationStatus> {
+        self.database.status(self.answering(node)?).ok()
+    }
+
+    fn monitored_lag(&self, node: NodeId) -> Option<Duration> {
+        let standby = self.answering(node)?;
+        self.database.monitored_lag(standby, self.answering(standby.follows?))
+    }
+
+    /// True if the server has applied all that it can get.
+    fn is_idle(&self, node: NodeId) -> bool {
+        let Some(primary) = self.answering(node).and_then(|host| host.follows) else { return true };
+        let source = self.status(primary).filter(|_| !self.proxy.is_cut(node, primary));
+        self.status(node).is_some_and(|own| match own.activity {
+            ReplicationActivity::Applying => false,
+            ReplicationActivity::Paused | ReplicationActivity::Stranded => true,
+            ReplicationActivity::Waiting => source.is_none_or(|it| {
+                // The positions of a standby say nothing about those who follow it.
+                let is_standby = self.hosts[primary.index()].follows.is_some();
+                is_standby || own.log == it.log && own.position >= it.position
+            }),
+        })
+    }
+
+    /// Rewinds a server, or makes it a new copy. Then it follows `primary`.
+    fn replace_data(&mut self, node: NodeId, primary: NodeId, task: AdminTask) -> io::Result<()> {
+        let [host, source] =
+            self.hosts.get_disjoint_mut([node.index(), primary.index()]).map_err(io::Error::other)?;
+        host.follows = Some(primary);
+        if task == AdminTask::Copy {
+            host.destroy();
+            return self.database.copy(host, source, &self.policy);
+        }
+        host.stop(self.database.stop_signal())?;
+        self.database.rewind(host, source)?;
+        self.database.start(host, &self.policy)
+    }
+
+    fn restart(&mut self, node: NodeId) -> io::Result<()> {
+        let host = &mut self.hosts[node.index()];
+        match host.follows {
+            _ if host.data_folder().exists() => self.database.start(host, &self.policy),
+            Some(primary) => self.replace_data(node, primary, AdminTask::Copy),
+            None => Ok(()),
+        }
+    }
+
+    fn perform_fault(&mut self, fault: NodeFault, node: NodeId) -> io::Result<()> {
+        if fault == NodeFault::Freeze {
+            let held = (0..self.scenario.keys.len()).map(|key| self.local_value(node, KeyId::at(key)));
+            self.frozen.insert(node, held.collect());
+        } else {
+            self.frozen.remove(&node);
+        }
+        let host = &mut self.hosts[node.index()];
+        match fault {
+            NodeFault::Crash => host.kill(),
+            NodeFault::Destroy => host.destroy(),
+            NodeFault::Stop => host.stop(self.database.stop_signal())?,
+            NodeFault::Restart => self.restart(node)?,
+            NodeFault::Freeze => host.freeze(),
+            NodeFault::Thaw => {
+                host.thaw();
+                // It may have missed a change of the settings.
+                self.configure(node)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn perform_order(&mut self, node: NodeId, order: AdminOrder) -> io::Result<()> {
+        let host = &mut self.hosts[node.index()];
+        match (order.task, order.primary) {
+            (AdminTask::Follow, primary) => {
+                host.follows = primary;
+                if host.is_running() { self.database.follow(host, &self.policy) } else { Ok(()) }
+            }
+            (task @ (AdminTask::Rewind | AdminTask::Copy), Some(primary)) => {
+                self.replace_data(node, primary, task)
+            }
+            (AdminTask::StopDatabase, _) => self.perform_fault(NodeFault::Stop, node),
+            (AdminTask::KillDatabase, _) => self.perform_fault(NodeFault::Crash, node),
+            (AdminTask::StartDatabase, _) => self.perform_fault(NodeFault::Restart, node),
+            (task, _) => {
+                let statements = self.database.task_statements(task).ok_or(io::ErrorKind::Unsupported)?;
+                host.query(statements).map(drop)
+            }
+        }
+    }
+
+    fn configure(&self, node: NodeId) -> io::Result<()> {
+        self.answering(node).map_or(Ok(()), |host| self.database.configure(host, &self.policy))
+    }
+
+    fn change_setting(&mut self, change: &SettingChange) -> io::Result<()> {
+        let mut protocol = Protocol::Sql(Box::new(self.policy.clone()));
+        protocol.apply_setting(change);
+        if let Protocol::Sql(policy) = protocol {
+            self.policy = *policy;
+        }
+        self.nodes().try_for_each(|node| self.configure(node))
+    }
+}
+
+impl RealCluster for SqlCluster<'_> {
+    fn started_at(&self) -> Instant {
+        self.started_at
+    }
+
+    fn prepare_request(
+        &self,
+        operation: &ClientOperation,
+        at: NodeId,
+    ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, StepError> {
+        let mut request = SqlRequest::new(operation, self.scenario)?;
+        // A primary has all its own writes.
+        let is_needless = operation.action == KeyOperation::Read && self.hosts[at.index()].follows.is_none();
+        if self.policy.routing.wait_for_own_write && !is_needless {
+            request.token = Some(Arc::clone(self.tokens.borrow_mut().entry(operation.client).or_default()));
+        }
+        let (database, sessions) =
+            (Arc::clone(&self.database), Arc::clone(&self.hosts[at.index()].application));
+        Ok(Box::new(move || request.send(&*database, &sessions)))
+    }
+
+    fn local_value(&self, node: NodeId, key: KeyId) -> Option<String> {
+        if let Some(held) = self.frozen.get(&node) {
+            return held[key.index()].clone();
+        }
+        let row = self.answering(node)?.query(&client::select_statement(key)).ok()?;
+        Some(client::model_value(row.get("value")))
+    }
+
+    fn has_lost_data(&self, node: NodeId) -> bool {
+        !self.hosts[node.index()].data_folder().exists()
+    }
+
+    fn is_primary(&self, node: NodeId) -> bool {
+        self.role(node) == Some(ServerRole::Primary)
+    }
+
+    fn role(&self, node: NodeId) -> Option<ServerRole> {
+        Some(match self.status(node) {
+            None => ServerRole::Away,
+            Some(status) if status.activity == ReplicationActivity::Stranded => ServerRole::Stranded,
+            Some(_) if self.hosts[node.index()].follows.is_none() => ServerRole::Primary,
+            Some(_) => ServerRole::Standby,
+        })
+    }
+
+    fn standbys_within_max_lag(&self) -> Option<Vec<NodeId>> {
+        let max_lag = to_duration(self.policy.routing.max_lag?);
+        Some(
+            self.nodes().filter(|node| self.monitored_lag(*node).is_some_and(|lag| lag <= max_lag)).collect(),
+        )
+    }
+
+    fn is_settled(&self) -> bool {
+        self.nodes().all(|node| self.is_idle(node))
+    }
+
+    fn apply_fault(&mut self, fault: NodeFault, node: NodeId) -> Result<(), StepError> {
+        Ok(self.perform_fault(fault, node)?)
+    }
+
+    fn apply_command(&mut self, command: &Command) -> Result<(), StepError> {
+        Ok(match command {
+            Command::Promote(node, _) => {
+                let host = &mut self.hosts[node.index()];
+                host.follows = None;
+                self.database.promote(host, &self.policy)
+            }
+            Command::Admin(node, order) => self.perform_order(*node, *order),
+            Command::Set(change) => self.change_setting(change),
+            // The model's balancer has chosen the server of each request.
+            Command::SetClient { .. } => Ok(()),
+            _ => Err(io::ErrorKind::Unsupported.into()),
+        }?)
+    }
+
+    fn invalid_run_reason(&self) -> Option<&'static str> {
+        None
+    }
+
+    fn events(&self) -> Vec<ServerEvent> {
+        Vec::new()
+    }
+}

@@ -1,0 +1,128 @@
+//! A preset client's operations in SQL, and their answers.
+
+use std::{
+    fmt::Write as _,
+    sync::{Arc, Mutex, PoisonError},
+    thread,
+    time::Duration,
+};
+
+use laggard::{
+    action::{CausalContext, ClientOperation, KeyOperation},
+    base::KeyId,
+    data::Value,
+    scenario::{PredictionChoice, Scenario},
+};
+
+use super::{
+    database::{ClientQuery, SqlDatabase},
+    session::{SessionError, SessionPool},
+};
+use crate::{
+    clock::now,
+    model::to_duration,
+    record::RecordedOutcome,
+    servers::{ServerReply, StepError},
+};
+
+#[derive(Debug)]
+pub(super) struct SqlRequest {
+    key: KeyId,
+    /// `None` for a read.
+    written: Option<Value>,
+    timeout: Duration,
+    /// Set if a write notes its log position, and if a read waits for it (`wait_for_own_write`).
+    pub(super) token: Option<Arc<SessionToken>>,
+}
+
+/// The log position of a client's last write.
+pub(super) type SessionToken = Mutex<Option<String>>;
+
+impl SqlRequest {
+    pub(super) fn new(operation: &ClientOperation, scenario: &Scenario) -> Result<Self, StepError> {
+        let written = match &operation.action {
+            KeyOperation::Read => None,
+            KeyOperation::Write { context: CausalContext::Conditional(_), .. } | KeyOperation::Update(_) => {
+                return Err(StepError::Unsupported(
+                    "this tool has SQL only for plain reads, writes and deletes",
+                ));
+            }
+            KeyOperation::Write { value, .. } => Some(value.clone()),
+        };
+        let timeout = scenario.client(operation.client).and_then(|client| client.timeout);
+        Ok(Self {
+            key: operation.key,
+            written,
+            timeout: to_duration(timeout.unwrap_or(scenario.settings.timeout)),
+            token: None,
+        })
+    }
+
+    pub(super) fn send(&self, database: &dyn SqlDatabase, sessions: &SessionPool) -> ServerReply {
+        let since = now();
+        let query = |sql: &str| sessions.query(sql, self.timeout.saturating_sub(since.elapsed()));
+        let answer = match &self.written {
+            None => self.read(database, &query).map(|value| (RecordedOutcome::Found(value), None)),
+            Some(value) => {
+                self.write(database, &query, value).map(|old| (RecordedOutcome::Written, Some(old)))
+            }
+        };
+        let (outcome, previous) = answer.unwrap_or_else(|error| match error {
+            SessionError::Failed(text) => (database.failure(&text), None),
+            SessionError::TimedOut => (RecordedOutcome::Unknown, None),
+        });
+        ServerReply { outcome, value: None, previous }
+    }
+
+    fn read(&self, database: &dyn SqlDatabase, query: ClientQuery) -> Result<String, SessionError> {
+        let token =
+            self.token.as_ref().and_then(|it| it.lock().unwrap_or_else(PoisonError::into_inner).clone());
+        if let Some(token) = token {
+            while query(&database.applied_query(&token))?.is_empty() {
+                thread::sleep(Duration::from_millis(5));
+            }
+        }
+        Ok(model_value(query(&select_statement(self.key))?.get("value")))
+    }
+
+    /// Returns the replaced value.
+    fn write(
+        &self,
+        database: &dyn SqlDatabase,
+        query: ClientQuery,
+        value: &Value,
+    ) -> Result<String, SessionError> {
+        let row =
+            database.write(query, self.key, (!value.is_tombstone()).then(|| encode(value)).as_deref())?;
+        if let Some(token) = &self.token {
+            let position = query(database.token_query())?.remove("token");
+            *token.lock().unwrap_or_else(PoisonError::into_inner) = position;
+        }
+        Ok(model_value(row.get("previous")))
+    }
+}
+
+pub(super) fn select_statement(key: KeyId) -> String {
+    format!("SELECT value FROM lab.data WHERE id = {}", key.index())
+}
+
+pub(super) fn insert_statement(key: KeyId, value: &Value) -> String {
+    format!("INSERT INTO lab.data (id, value) VALUES ({}, '{}')", key.index(), encode(value))
+}
+
+/// `x` and hexadecimal digits. No value of a preset can then be a command of a command-line client.
+fn encode(value: &Value) -> String {
+    value.to_string().bytes().fold("x".to_owned(), |mut text, byte| {
+        let _ = write!(text, "{byte:02x}");
+        text
+    })
+}
+
+/// A column's value as the model writes it.
+pub(super) fn model_value(column: Option<&String>) -> String {
+    let Some(digits) = column.and_then(|text| text.strip_prefix('x')) else {
+        return PredictionChoice::describe(&[]);
+    };
+    let byte = |at: usize| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
+    String::from_utf8_lossy(&(0..digits.len()).step_by(2).filter_map(byte).collect::<Vec<_>>()).into_owned()
+}

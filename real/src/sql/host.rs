@@ -1,0 +1,173 @@
+//! The machine of one SQL server: its folder, its process and the connections to it.
+
+use std::{
+    fs::{self, DirBuilder, File},
+    io::{self, ErrorKind},
+    net::SocketAddr,
+    os::unix::fs::DirBuilderExt as _,
+    path::{Path, PathBuf},
+    process::Command,
+    sync::Arc,
+    thread,
+    time::Duration,
+};
+
+use laggard::base::NodeId;
+use rustix::process::Signal;
+
+use super::session::{SessionPool, SqlRow};
+use crate::{
+    clock::now,
+    process::{Process, give_to_unprivileged_user},
+    run_environment::RunEnvironment,
+    shared_memory::{self, DATA_FOLDER},
+};
+
+/// The port for replication. Clients use a Unix socket, which only the owner of the folder can reach.
+pub const PORT: u16 = 7_432;
+/// The limit for all that an administrator waits for. On an idle machine most of it takes a second.
+const ADMIN_TIMEOUT: Duration = Duration::from_secs(150);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum SqlUser {
+    /// Has all privileges. Its commits wait for no standby.
+    Administrator,
+    /// The user of the preset's clients.
+    Application,
+}
+
+#[derive(Debug)]
+pub(super) struct SqlHost<'a> {
+    pub(super) node: NodeId,
+    pub(super) folder: PathBuf,
+    /// The server that it is configured to follow; `None` on a primary.
+    pub(super) follows: Option<NodeId>,
+    pub(super) application: Arc<SessionPool>,
+    administrator: SessionPool,
+    environment: &'a RunEnvironment,
+    /// `None` while it is down.
+    process: Option<Process>,
+}
+
+/// Repeats a test until it is true.
+pub(super) fn wait_until(mut is_done: impl FnMut() -> bool) -> io::Result<()> {
+    let since = now();
+    while !is_done() {
+        if since.elapsed() > ADMIN_TIMEOUT {
+            return Err(ErrorKind::TimedOut.into());
+        }
+        thread::sleep(Duration::from_millis(25));
+    }
+    Ok(())
+}
+
+impl<'a> SqlHost<'a> {
+    /// `client` gives the command-line client for the socket in a folder.
+    pub(super) fn new(
+        node: NodeId,
+        environment: &'a RunEnvironment,
+        client: impl Fn(&Path, SqlUser) -> Command,
+    ) -> io::Result<Self> {
+        let folder = environment.folder.join(node.index().to_string());
+        DirBuilder::new().mode(0o700).create(&folder)?;
+        give_to_unprivileged_user(&environment.folder)?;
+        give_to_unprivileged_user(&folder)?;
+        let application = Arc::new(SessionPool::new(client(&folder, SqlUser::Application)));
+        let administrator = SessionPool::new(client(&folder, SqlUser::Administrator));
+        Ok(Self { node, folder, follows: None, application, administrator, environment, process: None })
+    }
+
+    pub(super) fn data_folder(&self) -> PathBuf {
+        self.folder.join(DATA_FOLDER)
+    }
+
+    pub(super) fn address(&self) -> SocketAddr {
+        self.environment.server_address(self.node, PORT)
+    }
+
+    /// The address at which it finds the server that it follows.
+    pub(super) fn upstream_address(&self) -> Option<SocketAddr> {
+        self.follows.map(|primary| self.environment.link_address(self.node, primary, PORT))
+    }
+
+    pub(super) fn write_data_file(&self, name: &str, text: &str) -> io::Result<()> {
+        let path = self.data_folder().join(name);
+        fs::write(&path, text)?;
+        give_to_unprivileged_user(&path)
+    }
+
+    /// The server's output since its start, or since [`Self::clear_log`].
+    pub(super) fn log(&self) -> String {
+        String::from_utf8_lossy(&fs::read(self.folder.join("log")).unwrap_or_default()).into_owned()
+    }
+
+    pub(super) fn clear_log(&self) -> io::Result<()> {
+        fs::write(self.folder.join("log"), "")
+    }
+
+    pub(super) fn is_running(&self) -> bool {
+        self.process.is_some()
+    }
+
+    /// Executes statements as the administrator.
+    pub(super) fn query(&self, sql: &str) -> io::Result<SqlRow> {
+        Ok(self.administrator.query(sql, ADMIN_TIMEOUT)?)
+    }
+
+    /// Returns when the server answers, or when it has refused to start.
+    pub(super) fn start(&mut self, server: &Command) -> io::Result<()> {
+        self.clear_log()?;
+        let log = File::options().append(true).open(self.folder.join("log"))?;
+        let mut process = Process::spawn_unprivileged(server, log)?;
+        wait_until(|| process.has_ended() || self.query("SELECT 1").is_ok())?;
+        if !process.has_ended() {
+            self.process = Some(process);
+            // The first request must not wait for its connection.
+            drop(self.application.query("SELECT 1", ADMIN_TIMEOUT));
+        }
+        Ok(())
+    }
+
+    /// Returns when the server has ended.
+    pub(super) fn stop(&mut self, signal: Signal) -> io::Result<()> {
+        if let Some(process) = &mut self.process {
+            process.signal(signal)?;
+            wait_until(|| process.has_ended())?;
+        }
+        self.process = None;
+        self.kill();
+        Ok(())
+    }
+
+    pub(super) fn kill(&mut self) {
+        if let Some(process) = self.process.take() {
+            process.signal_with_children(Signal::KILL);
+        }
+        shared_memory::release(&self.folder);
+        self.application.close_idle();
+        self.administrator.close_idle();
+    }
+
+    pub(super) fn destroy(&mut self) {
+        self.kill();
+        drop(fs::remove_dir_all(self.data_folder()));
+    }
+
+    pub(super) fn freeze(&self) {
+        if let Some(process) = &self.process {
+            self.environment.cleanup.thaw_at_exit(&process.signal_with_children(Signal::STOP));
+        }
+    }
+
+    pub(super) fn thaw(&self) {
+        if let Some(process) = &self.process {
+            process.signal_with_children(Signal::CONT);
+        }
+    }
+}
+
+impl Drop for SqlHost<'_> {
+    fn drop(&mut self) {
+        self.kill();
+    }
+}

@@ -1,0 +1,262 @@
+//! PostgreSQL with streaming replication. Tried with versions 15 and 18.
+
+use std::{
+    fs, io,
+    path::{Path, PathBuf},
+    process::Command,
+    thread,
+    time::Duration,
+};
+
+use laggard::{
+    base::{KeyId, NodeId, SimDuration},
+    protocol::sql::policy::{AdminTask, SqlPolicy, SynchronousCommit},
+};
+use rustix::process::Signal;
+
+use super::{
+    database::{
+        ClientQuery, ReplicationActivity, ReplicationStatus, SqlDatabase, apply_delay, find_programs,
+        version_number,
+    },
+    host::{PORT, SqlHost, SqlUser, wait_until},
+    session::{SessionError, SqlRow},
+};
+use crate::{
+    model::to_duration,
+    process::run_unprivileged,
+    record::{NO_SERVER, RecordedOutcome},
+};
+
+/// Small, and all in the data folder. A killed server loses nothing without `fsync`, as its kernel lives on.
+/// The kept log lets `pg_rewind` reach back to the base backup.
+const COMMON_SETTINGS: &str = "shared_buffers = 16MB\nmax_connections = 40\nfsync = off\nwal_init_zero = off\n\
+    dynamic_shared_memory_type = mmap\nwal_keep_size = 256MB\n";
+/// Over TCP a server offers its log and nothing else.
+const ACCESS_RULES: &str =
+    "local all all trust\nlocal replication all trust\nhost replication all 127.0.0.0/8 trust\n";
+/// All server processes have read a changed configuration after this time.
+const RELOAD_TIME: Duration = Duration::from_millis(50);
+/// Only its log tells that a standby cannot follow.
+const STRANDED_SIGNS: [&str; 3] = [
+    "forked off current database system timeline",
+    "is behind recovery timeline",
+    "has already been removed",
+];
+
+/// The position is the next transaction id that readers do not see.
+const STATUS_QUERY: &str = "SELECT pg_snapshot_xmax(pg_current_snapshot()) AS position, \
+    CASE WHEN pg_is_in_recovery() THEN (SELECT lpad(upper(to_hex(received_tli)), 8, '0') FROM pg_stat_wal_receiver) \
+        ELSE left(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline, \
+    CASE WHEN NOT pg_is_in_recovery() THEN 'waiting' WHEN pg_is_wal_replay_paused() THEN 'paused' \
+        WHEN pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn() THEN 'applying' ELSE 'waiting' END AS activity";
+
+#[derive(Debug)]
+pub(super) struct Postgres {
+    programs: PathBuf,
+}
+
+impl Postgres {
+    pub(super) fn find() -> Result<Self, String> {
+        // Debian has a folder for each version. The newest comes first.
+        let versions = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
+        let mut usual: Vec<PathBuf> = versions.map(|version| version.path().join("bin")).collect();
+        usual.sort();
+        let names = ["postgres", "initdb", "psql", "pg_basebackup", "pg_rewind"];
+        let programs = find_programs(&names, usual.into_iter().rev());
+        let advice = "no PostgreSQL here: on Debian and Ubuntu, apt-get install postgresql";
+        Ok(Self { programs: programs.ok_or(advice)? })
+    }
+
+    fn program(&self, name: &str) -> Command {
+        Command::new(self.programs.join(name))
+    }
+}
+
+/// The connection string for the socket in a host's folder.
+fn socket_connection(folder: &Path) -> String {
+    format!("host='{}' port={PORT} user=lab dbname=postgres", folder.display())
+}
+
+/// The name of a standby in `synchronous_standby_names`. A preset's own names may need quotes.
+fn standby_name(node: NodeId) -> String {
+    format!("standby{}", node.index())
+}
+
+fn write_settings(host: &SqlHost, policy: &SqlPolicy) -> io::Result<()> {
+    let rules = &policy.postgres;
+    let millis = |span: SimDuration| format!("{}ms", to_duration(span).as_millis());
+    let names: Vec<String> = (0..policy.apply.len()).map(NodeId::at).map(standby_name).collect();
+    let upstream = host.upstream_address().map(|address| {
+        let name = standby_name(host.node);
+        format!("host={} port={PORT} user=lab application_name={name}", address.ip())
+    });
+    let level = match policy.synchronous_commit {
+        SynchronousCommit::Off => "off",
+        SynchronousCommit::Local => "local",
+        SynchronousCommit::RemoteWrite => "remote_write",
+        SynchronousCommit::On => "on",
+        SynchronousCommit::RemoteApply => "remote_apply",
+    };
+    let settings = [
+        ("listen_addresses", host.address().ip().to_string()),
+        ("port", PORT.to_string()),
+        ("unix_socket_directories", host.folder.display().to_string()),
+        ("primary_conninfo", upstream.unwrap_or_default()),
+        ("recovery_min_apply_delay", format!("{}ms", apply_delay(host, policy).as_millis())),
+        ("synchronous_commit", level.to_owned()),
+        ("synchronous_standby_names", rules.standby_names.text(|node| &names[node.index()])),
+        ("wal_receiver_timeout", millis(policy.receiver_timeout)),
+        ("wal_retrieve_retry_interval", millis(policy.connect_retry)),
+        ("wal_sender_timeout", millis(rules.sender_timeout)),
+        ("max_standby_streaming_delay", millis(rules.max_standby_delay)),
+        ("hot_standby_feedback", rules.hot_standby_feedback.to_string()),
+        ("lock_timeout", millis(rules.lock_timeout.unwrap_or(SimDuration::ZERO))),
+    ];
+    host.write_data_file(
+        "postgresql.auto.conf",
+        &settings.map(|(name, it)| format!("{name} = '{it}'\n")).concat(),
+    )
+}
+
+impl SqlDatabase for Postgres {
+    fn version(&self) -> String {
+        format!("PostgreSQL {}", version_number(&self.programs.join("postgres")))
+    }
+
+    fn client(&self, folder: &Path, user: SqlUser) -> Command {
+        let options = if user == SqlUser::Administrator { "-csynchronous_commit=local" } else { "" };
+        let mut client = self.program("psql");
+        client.args(["--no-psqlrc", "--quiet", "--no-align", "--expanded", "--field-separator=: "]);
+        client.args(["--set=ON_ERROR_STOP=on", "--set=VERBOSITY=sqlstate"]);
+        client.arg(format!("{} options='{options}'", socket_connection(folder)));
+        client
+    }
+
+    fn stop_signal(&self) -> Signal {
+        Signal::INT
+    }
+
+    fn create(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()> {
+        let options = ["--username=lab", "--auth=trust", "--no-locale", "--no-sync", "--data-checksums"];
+        run_unprivileged(self.program("initdb").args(options).arg(host.data_folder()))?;
+        host.write_data_file("postgresql.conf", COMMON_SETTINGS)?;
+        host.write_data_file("pg_hba.conf", ACCESS_RULES)?;
+        self.start(host, policy)?;
+        host.query(
+            "CREATE SCHEMA lab; CREATE TABLE lab.data (id integer PRIMARY KEY, value text, previous text)",
+        )
+        .map(drop)
+    }
+
+    fn start(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()> {
+        write_settings(host, policy)?;
+        if host.follows.is_some() {
+            host.write_data_file("standby.signal", "")?;
+        }
+        host.start(self.program("postgres").arg("-D").arg(host.data_folder()))
+    }
+
+    fn configure(&self, host: &SqlHost, policy: &SqlPolicy) -> io::Result<()> {
+        write_settings(host, policy)?;
+        host.query("SELECT pg_reload_conf()")?;
+        thread::sleep(RELOAD_TIME);
+        Ok(())
+    }
+
+    fn promote(&self, host: &SqlHost, _: &SqlPolicy) -> io::Result<()> {
+        host.query("SELECT pg_promote(wait => false)")?;
+        wait_until(|| host.query("SELECT 1 WHERE NOT pg_is_in_recovery()").is_ok_and(|row| !row.is_empty()))
+    }
+
+    fn follow(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()> {
+        if host.data_folder().join("standby.signal").exists() {
+            host.clear_log()?;
+            return self.configure(host, policy);
+        }
+        host.stop(self.stop_signal())?;
+        self.start(host, policy)
+    }
+
+    fn copy(&self, host: &mut SqlHost, source: &SqlHost, policy: &SqlPolicy) -> io::Result<()> {
+        let mut backup = self.program("pg_basebackup");
+        backup.args(["--checkpoint=fast", "--no-sync", "--no-manifest", "--wal-method=fetch"]);
+        backup.arg("--pgdata").arg(host.data_folder()).arg("--dbname").arg(socket_connection(&source.folder));
+        run_unprivileged(&backup)?;
+        self.start(host, policy)
+    }
+
+    fn rewind(&self, host: &SqlHost, source: &SqlHost) -> io::Result<()> {
+        // Version 15 sees the new timeline only after the first checkpoint on it.
+        source.query("CHECKPOINT")?;
+        let mut rewind = self.program("pg_rewind");
+        rewind.arg("--no-sync").arg("--target-pgdata").arg(host.data_folder());
+        run_unprivileged(rewind.arg("--source-server").arg(socket_connection(&source.folder)))
+    }
+
+    fn task_statements(&self, task: AdminTask) -> Option<&'static str> {
+        Some(match task {
+            AdminTask::Cancel => {
+                "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+            }
+            AdminTask::Terminate => {
+                "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+            }
+            AdminTask::PauseApply => "SELECT pg_wal_replay_pause()",
+            AdminTask::ResumeApply => "SELECT pg_wal_replay_resume()",
+            _ => return None,
+        })
+    }
+
+    fn status(&self, host: &SqlHost) -> io::Result<ReplicationStatus> {
+        let (mut row, log) = (host.query(STATUS_QUERY)?, host.log());
+        let is_stranded = host.follows.is_some() && STRANDED_SIGNS.iter().any(|sign| log.contains(sign));
+        let activity = match row.get("activity").map(String::as_str) {
+            _ if is_stranded => ReplicationActivity::Stranded,
+            Some("paused") => ReplicationActivity::Paused,
+            Some("applying") => ReplicationActivity::Applying,
+            _ => ReplicationActivity::Waiting,
+        };
+        let position = row.get("position").and_then(|it| it.parse().ok()).unwrap_or(0);
+        Ok(ReplicationStatus { log: row.remove("timeline").filter(|it| !it.is_empty()), position, activity })
+    }
+
+    fn monitored_lag(&self, standby: &SqlHost, primary: Option<&SqlHost>) -> Option<Duration> {
+        let name = standby_name(standby.node);
+        let lag = "coalesce(extract(epoch FROM replay_lag), 0) AS lag";
+        let row = primary?
+            .query(&format!("SELECT {lag} FROM pg_stat_replication WHERE application_name = '{name}' AND replay_lsn IS NOT NULL"));
+        Duration::try_from_secs_f64(row.ok()?.get("lag")?.parse().ok()?).ok()
+    }
+
+    fn write(&self, query: ClientQuery, key: KeyId, value: Option<&str>) -> Result<SqlRow, SessionError> {
+        let id = key.index();
+        query(&match value {
+            Some(value) => format!(
+                "INSERT INTO lab.data VALUES ({id}, '{value}') ON CONFLICT (id) \
+                 DO UPDATE SET value = excluded.value, previous = data.value RETURNING previous"
+            ),
+            None => format!("DELETE FROM lab.data WHERE id = {id} RETURNING value AS previous"),
+        })
+    }
+
+    fn token_query(&self) -> &'static str {
+        "SELECT pg_current_wal_insert_lsn() AS token"
+    }
+
+    fn applied_query(&self, token: &str) -> String {
+        format!("SELECT 1 WHERE NOT pg_is_in_recovery() OR pg_last_wal_replay_lsn() >= '{token}'")
+    }
+
+    fn failure(&self, text: &str) -> RecordedOutcome {
+        let code = text.split_once("ERROR:").and_then(|(_, rest)| rest.split_whitespace().next());
+        match code {
+            Some(code) => RecordedOutcome::Refused(code.to_owned()),
+            None if text.contains("57P01") => RecordedOutcome::Disconnected("57P01".into()),
+            // Before the session has begun, the client prints no code.
+            None if text.contains("the database system is") => RecordedOutcome::Refused("57P03".into()),
+            None if text.contains("Is the server running") => RecordedOutcome::Refused(NO_SERVER.into()),
+            None => RecordedOutcome::Unknown,
+        }
+    }
+}
