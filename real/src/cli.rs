@@ -19,7 +19,7 @@ use crate::{
     play, process,
     record::{self, ComparisonResult, ComparisonRow, RunRecord},
     run_environment::RunEnvironment,
-    shorter,
+    shorter, sql,
     system::RealSystem,
     table::{self, PresetResult},
 };
@@ -94,8 +94,7 @@ fn run(args: &Args) -> Result<u8, String> {
     let presets = names.into_iter().map(find).collect::<Result<Vec<_>, _>>()?;
     let all = play_all(args, &presets, &version);
     if let Some(file) = &args.write {
-        table::write(file, args.system.name(), &version, &all)
-            .map_err(|why| format!("{}: {why}", file.display()))?;
+        table::write(file, args.system.name(), &all).map_err(|why| format!("{}: {why}", file.display()))?;
     }
     let differs = |row: &ComparisonRow| {
         row.verdict == ComparisonResult::Different
@@ -110,8 +109,13 @@ fn run(args: &Args) -> Result<u8, String> {
 
 /// Plays each preset as often as the user wants, some at the same time.
 fn play_all(args: &Args, presets: &[(String, Scenario)], version: &str) -> Vec<PresetResult> {
-    let played =
-        |(name, _): &(String, _)| PresetResult { preset: name.clone(), runs: Vec::new(), failure: None };
+    let played = |(name, scenario): &(String, _)| PresetResult {
+        preset: name.clone(),
+        version: sql::helper_version(scenario)
+            .map_or_else(|| version.to_owned(), |it| format!("{version}, {it}")),
+        runs: Vec::new(),
+        failure: None,
+    };
     let all: Mutex<Vec<PresetResult>> = Mutex::new(presets.iter().map(played).collect());
     let turns = Mutex::new((0..args.runs).flat_map(|_| 0..presets.len()));
     let turn = || turns.lock().unwrap_or_else(PoisonError::into_inner).next();
@@ -122,7 +126,7 @@ fn play_all(args: &Args, presets: &[(String, Scenario)], version: &str) -> Vec<P
             let played = &mut all.lock().unwrap_or_else(PoisonError::into_inner)[place];
             match result {
                 Ok(rows) => {
-                    drop(table::print(&format!("{name}, {version}"), &rows));
+                    drop(table::print(&format!("{name}, {}", played.version), &rows));
                     played.runs.push(rows);
                 }
                 Err(why) => {

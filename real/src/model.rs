@@ -9,7 +9,7 @@ use laggard::{
     lab::run,
     protocol::{
         primary::{ReplicationEvent as Told, Resync},
-        sql::{ProcessState, ServerPool, SqlRole},
+        sql::{ProcessState, ServerPool, SqlEvent, SqlRole, policy::SqlPolicy},
     },
     scenario::{Scenario, ScriptStep, StepAction},
     sim::{EventKind, NodeStatus, OperationOutcome, Simulation},
@@ -31,8 +31,9 @@ pub fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
             if let Some(place) = asks.next() {
                 asked.insert(*op, (place, fact.at.at));
                 record.routes.insert(place, *node);
-                if scenario.settings.sql().is_some_and(|policy| policy.routing.max_lag.is_some()) {
-                    record.within_max_lag.insert(place, timeline.simulation().offered(ServerPool::Replica));
+                let has_checks = |it: &SqlPolicy| it.routing.max_lag.is_some() || it.patroni.is_some();
+                if scenario.settings.sql().is_some_and(has_checks) {
+                    record.offered_standbys.insert(place, timeline.simulation().offered(ServerPool::Replica));
                 }
             }
         }
@@ -71,6 +72,17 @@ pub fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
     let simulation = report.timeline.simulation();
     record.last_states = simulation.node_ids().filter_map(|node| last_state(simulation, node)).collect();
     record
+}
+
+/// The SQL servers that become primary under the preset's own seed.
+pub fn promoted_servers(scenario: &Scenario) -> Vec<NodeId> {
+    let mut promoted = Vec::new();
+    run(&Arc::new(scenario.clone()), scenario.seed, |_, fact| {
+        if let EventKind::Replication { node, news: Told::Sql(SqlEvent::Promoted { .. }) } = &fact.kind {
+            promoted.push(*node);
+        }
+    });
+    promoted
 }
 
 fn recorded_outcome(scenario: &Scenario, outcome: &OperationOutcome) -> RecordedOutcome {

@@ -2,6 +2,7 @@
 //! directed link by the model's own rules. After a cut, packets are as late as under TCP.
 
 use std::{
+    collections::BTreeSet,
     io::{self, Read as _, Write as _},
     net::{Shutdown, SocketAddr, TcpListener, TcpStream},
     sync::{
@@ -14,7 +15,7 @@ use std::{
 };
 
 use laggard::{
-    action::{Command, HealTarget, SettingChange},
+    action::{AdminTask, Command, HealTarget, SettingChange},
     base::{NodeId, RandomPurpose, Seed, SimTime},
     net::{ActivePartitions, Network},
     scenario::Scenario,
@@ -45,8 +46,16 @@ pub struct NetworkProxy {
 struct ProxyState {
     network: Network,
     partitions: ActivePartitions,
+    /// The servers that do not reach etcd. A server's link to itself is its link to etcd.
+    without_etcd: BTreeSet<NodeId>,
     /// Packets so far.
     packet_count: u64,
+}
+
+impl ProxyState {
+    fn blocks(&self, from: NodeId, to: NodeId) -> bool {
+        self.partitions.blocks(from, to) || from == to && self.without_etcd.contains(&from)
+    }
 }
 
 /// One direction between two servers.
@@ -62,7 +71,12 @@ struct Packet {
 impl NetworkProxy {
     pub fn new(scenario: &Scenario) -> Self {
         let partitions = ActivePartitions::new(scenario.replicas.len());
-        let links = ProxyState { network: scenario.network.clone(), partitions, packet_count: 0 };
+        let links = ProxyState {
+            network: scenario.network.clone(),
+            partitions,
+            without_etcd: BTreeSet::new(),
+            packet_count: 0,
+        };
         Self {
             state: Mutex::new(links),
             listeners: Mutex::default(),
@@ -100,6 +114,12 @@ impl NetworkProxy {
                 for id in healed {
                     links.partitions.heal(id);
                 }
+            }
+            Command::Admin(node, order) if order.task == AdminTask::CutEtcd => {
+                links.without_etcd.insert(*node);
+            }
+            Command::Admin(node, order) if order.task == AdminTask::HealEtcd => {
+                links.without_etcd.remove(node);
             }
             Command::SetLink { scope, change } => links.network.change(*scope, change),
             Command::Set(SettingChange::LatencyPercent(percent)) => links.network.latency_percent = *percent,
@@ -167,6 +187,7 @@ impl NetworkProxy {
     /// Gives the addresses back.
     pub fn close(&self) {
         self.closed.store(true, Ordering::Relaxed);
+        self.lock_state().without_etcd.clear();
         self.execute(&Command::Heal(HealTarget::All));
         for (address, proxy) in self.listeners.lock().unwrap_or_else(PoisonError::into_inner).drain(..) {
             // A listener notices the end only at its next connection.
@@ -181,7 +202,7 @@ impl NetworkProxy {
         here: &TcpStream,
         there: &TcpStream,
     ) -> io::Result<()> {
-        let first = self.lock_state().partitions.blocks(from, to).then_some(FIRST_RETRANSMIT_TIMEOUT);
+        let first = self.lock_state().blocks(from, to).then_some(FIRST_RETRANSMIT_TIMEOUT);
         for (link, source, target, first) in
             [((from, to), here, there, first), ((to, from), there, here, None)]
         {
@@ -244,7 +265,7 @@ impl NetworkProxy {
         let mut due = packet.sent_at + packet.delay;
         loop {
             thread::sleep(due.saturating_duration_since(now()));
-            let blocked = |links: &mut ProxyState| links.partitions.blocks(from, to);
+            let blocked = |links: &mut ProxyState| links.blocks(from, to);
             if !blocked(&mut self.lock_state()) {
                 return;
             }

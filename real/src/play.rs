@@ -189,7 +189,7 @@ impl PresetPlayer<'_> {
         let home = self.scenario.client(operation.client).map_or(NodeId(0), |client| client.node);
         let at = operation.node.unwrap_or(home);
         if operation.action == KeyOperation::Read {
-            self.record.within_max_lag.extend(self.servers.standbys_within_max_lag().map(|it| (index, it)));
+            self.record.offered_standbys.extend(self.servers.offered_standbys().map(|it| (index, it)));
         }
         let request = self.servers.prepare_request(operation, at)?;
         let (tell, reply) = mpsc::channel();

@@ -20,7 +20,7 @@ use rustix::{
     thread::{set_thread_gid, set_thread_groups, set_thread_uid},
 };
 
-use crate::shared_memory;
+use crate::postgres_remains;
 
 /// The first argument that makes this program start a server. Its parent's id, the server's program and the
 /// arguments follow.
@@ -80,7 +80,7 @@ fn clean_up(folder: &Path) -> bool {
             .into_iter()
             .flatten()
             .flatten()
-            .for_each(|it| shared_memory::release(&it.path()));
+            .for_each(|it| postgres_remains::remove(&it.path()));
         !folder.exists() || fs::remove_dir_all(folder).is_ok() || {
             thread::sleep(Duration::from_millis(100));
             false

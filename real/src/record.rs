@@ -76,8 +76,8 @@ pub struct RunRecord {
     pub lost_writes: Vec<String>,
     /// By step: the server that got the request. Only the model records it.
     pub routes: BTreeMap<usize, NodeId>,
-    /// By step that reads: the SQL standbys whose monitored lag is at most `max_lag`, if the preset sets it.
-    pub within_max_lag: BTreeMap<usize, Vec<NodeId>>,
+    /// By step that reads: the SQL standbys that pass the balancer's check, if it has one.
+    pub offered_standbys: BTreeMap<usize, Vec<NodeId>>,
     /// By SQL server: its role and its rows in the end.
     pub last_states: Vec<String>,
 }
@@ -251,9 +251,10 @@ pub fn compare(scenario: &Scenario, model: &RunRecord, real: &RunRecord) -> Vec<
         // After a partition the times of SQL servers depend on TCP, which the proxy ends.
         let is_partition = matches!(step.action, StepAction::Do(Command::Partition { .. }));
         is_timed &= !(is_partition && scenario.settings.sql().is_some());
-        if let (Some(one), Some(other)) = (model.within_max_lag.get(&place), real.within_max_lag.get(&place))
+        if let (Some(one), Some(other)) =
+            (model.offered_standbys.get(&place), real.offered_standbys.get(&place))
         {
-            let what = format!("standbys within max_lag before {}", step.text);
+            let what = format!("standbys that pass the check, before {}", step.text);
             rows.push(compare_texts(what, list_names(scenario, one), list_names(scenario, other)));
         }
         let Some(mut row) = compare_step(place, step, model, real) else { continue };

@@ -58,8 +58,8 @@ pub trait RealCluster {
         None
     }
 
-    /// The standbys whose monitored lag is at most `max_lag`; `None` without that setting.
-    fn standbys_within_max_lag(&self) -> Option<Vec<NodeId>> {
+    /// The standbys that pass the balancer's check, `max_lag` or Patroni's; `None` without a check.
+    fn offered_standbys(&self) -> Option<Vec<NodeId>> {
         None
     }
 

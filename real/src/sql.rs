@@ -5,6 +5,7 @@ mod database;
 mod host;
 mod limits;
 mod mariadb;
+mod patroni;
 mod postgres;
 mod session;
 
@@ -29,11 +30,12 @@ use self::{
     database::{ReplicationActivity, ReplicationStatus, SqlDatabase},
     host::{SqlHost, wait_until},
     mariadb::Mariadb,
+    patroni::Patroni,
     postgres::Postgres,
 };
 use crate::{
     clock::now,
-    model::to_duration,
+    model::{self, to_duration},
     network_proxy::NetworkProxy,
     record::{ServerEvent, ServerRole},
     run_environment::RunEnvironment,
@@ -47,6 +49,7 @@ pub struct SqlCluster<'a> {
     policy: SqlPolicy,
     database: Arc<dyn SqlDatabase>,
     hosts: Vec<SqlHost<'a>>,
+    patroni: Option<Patroni<'a>>,
     proxy: Arc<NetworkProxy>,
     /// The data of each frozen server.
     frozen: BTreeMap<NodeId, Vec<Option<String>>>,
@@ -64,6 +67,11 @@ fn find_database(dialect: SqlDialect) -> Result<Arc<dyn SqlDatabase>, String> {
 /// The version of the installed server; without one, advice how to install it.
 pub fn version(dialect: SqlDialect) -> Result<String, String> {
     find_database(dialect).map(|database| database.version())
+}
+
+/// The version of the servers that play this preset beside the database.
+pub fn helper_version(scenario: &Scenario) -> Option<String> {
+    scenario.settings.sql()?.patroni.and_then(|_| patroni::version().ok())
 }
 
 impl<'a> SqlCluster<'a> {
@@ -84,6 +92,7 @@ impl<'a> SqlCluster<'a> {
             policy,
             database,
             hosts,
+            patroni: None,
             proxy,
             frozen,
             tokens: RefCell::default(),
@@ -99,17 +108,26 @@ impl<'a> SqlCluster<'a> {
             self.hosts
                 .push(SqlHost::new(node, environment, |folder, user| self.database.client(folder, user))?);
         }
-        let primary = self.policy.servers.initial_primary;
+        let (primary, nodes) = (self.policy.servers.initial_primary, self.hosts.len());
         let host = &mut self.hosts[primary.index()];
-        self.database.create(host, &self.policy)?;
+        if let Some(rules) = self.policy.patroni {
+            let favourites = model::promoted_servers(self.scenario);
+            let patroni = Patroni::new(rules, (environment, &self.proxy), nodes, favourites);
+            self.patroni.insert(patroni.map_err(io::Error::other)?).start(host, &self.policy)?;
+            host.check_running()?;
+            host.query(postgres::SCHEMA)?;
+        } else {
+            self.database.create(host, &self.policy)?;
+        }
         for (key, value) in &self.scenario.initial {
             host.query(&client::insert_statement(*key, value))?;
         }
         for node in self.nodes().filter(|node| *node != primary) {
-            self.replace_data(node, primary, AdminTask::Copy)?;
-        }
-        if let Some(host) = self.hosts.iter().find(|host| !host.is_running()) {
-            return Err(io::Error::other(host.log()));
+            match &self.patroni {
+                Some(patroni) => patroni.start(&mut self.hosts[node.index()], &self.policy)?,
+                None => self.replace_data(node, primary, AdminTask::Copy)?,
+            }
+            self.hosts[node.index()].check_running()?;
         }
         let is_connected = |node| node == primary || self.monitored_lag(node).is_some();
         wait_until(|| self.is_settled() && self.nodes().all(is_connected))?;
@@ -130,21 +148,30 @@ impl<'a> SqlCluster<'a> {
         self.database.status(self.answering(node)?).ok()
     }
 
+    /// The server that a running standby follows, or that Patroni wants it to follow.
+    fn upstream(&self, node: NodeId) -> Option<NodeId> {
+        if self.patroni.is_none() {
+            return self.answering(node)?.follows;
+        }
+        self.nodes().find(|other| self.is_primary(*other)).filter(|primary| *primary != node)
+    }
+
     fn monitored_lag(&self, node: NodeId) -> Option<Duration> {
-        let standby = self.answering(node)?;
-        self.database.monitored_lag(standby, self.answering(standby.follows?))
+        self.database.monitored_lag(self.answering(node)?, self.answering(self.upstream(node)?))
     }
 
     /// True if the server has applied all that it can get.
     fn is_idle(&self, node: NodeId) -> bool {
-        let Some(primary) = self.answering(node).and_then(|host| host.follows) else { return true };
+        let Some(primary) = self.upstream(node) else { return true };
         let source = self.status(primary).filter(|_| !self.proxy.is_cut(node, primary));
         self.status(node).is_some_and(|own| match own.activity {
             ReplicationActivity::Applying => false,
-            ReplicationActivity::Paused | ReplicationActivity::Stranded => true,
+            ReplicationActivity::Writing | ReplicationActivity::Paused | ReplicationActivity::Stranded => {
+                true
+            }
             ReplicationActivity::Waiting => source.is_none_or(|it| {
                 // The positions of a standby say nothing about those who follow it.
-                let is_standby = self.hosts[primary.index()].follows.is_some();
+                let is_standby = it.activity != ReplicationActivity::Writing;
                 is_standby || own.log == it.log && own.position >= it.position
             }),
         })
@@ -241,13 +268,17 @@ impl RealCluster for SqlCluster<'_> {
         at: NodeId,
     ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, StepError> {
         let mut request = SqlRequest::new(operation, self.scenario)?;
+        let is_read = operation.action == KeyOperation::Read;
         // A primary has all its own writes.
-        let is_needless = operation.action == KeyOperation::Read && self.hosts[at.index()].follows.is_none();
-        if self.policy.routing.wait_for_own_write && !is_needless {
+        if self.policy.routing.wait_for_own_write && !(is_read && self.is_primary(at)) {
             request.token = Some(Arc::clone(self.tokens.borrow_mut().entry(operation.client).or_default()));
         }
         let (database, sessions) =
             (Arc::clone(&self.database), Arc::clone(&self.hosts[at.index()].application));
+        if self.patroni.is_some() {
+            // Patroni may have restarted the server.
+            sessions.close_idle();
+        }
         Ok(Box::new(move || request.send(&*database, &sessions)))
     }
 
@@ -268,15 +299,18 @@ impl RealCluster for SqlCluster<'_> {
     }
 
     fn role(&self, node: NodeId) -> Option<ServerRole> {
-        Some(match self.status(node) {
+        Some(match self.status(node).map(|status| status.activity) {
             None => ServerRole::Away,
-            Some(status) if status.activity == ReplicationActivity::Stranded => ServerRole::Stranded,
-            Some(_) if self.hosts[node.index()].follows.is_none() => ServerRole::Primary,
+            Some(ReplicationActivity::Writing) => ServerRole::Primary,
+            Some(ReplicationActivity::Stranded) => ServerRole::Stranded,
             Some(_) => ServerRole::Standby,
         })
     }
 
-    fn standbys_within_max_lag(&self) -> Option<Vec<NodeId>> {
+    fn offered_standbys(&self) -> Option<Vec<NodeId>> {
+        if let Some(patroni) = &self.patroni {
+            return Some(self.nodes().filter(|node| patroni.is_healthy_replica(*node)).collect());
+        }
         let max_lag = to_duration(self.policy.routing.max_lag?);
         Some(
             self.nodes().filter(|node| self.monitored_lag(*node).is_some_and(|lag| lag <= max_lag)).collect(),

@@ -27,7 +27,7 @@ pub enum RealSystem {
     Redis,
     /// Apache Cassandra, which Maven fetches the first time
     Cassandra,
-    /// PostgreSQL with streaming replication, without Patroni
+    /// PostgreSQL with streaming replication, and Patroni if the preset has it
     #[value(alias = "postgresql")]
     Postgres,
     /// MariaDB with GTID replication

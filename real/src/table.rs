@@ -16,6 +16,8 @@ const UNTIMED: &str = "times after the partition";
 #[derive(Debug)]
 pub struct PresetResult {
     pub preset: String,
+    /// The versions of the servers.
+    pub version: String,
     pub runs: Vec<Vec<ComparisonRow>>,
     /// The reason why it was not played, or not often enough.
     pub failure: Option<String>,
@@ -42,7 +44,7 @@ fn has_untimed(rows: &[ComparisonRow]) -> bool {
 
 /// Writes the table into the document. Presets outside `all` keep their lines, and the last column keeps the
 /// text that people have written there.
-pub fn write(file: &Path, system: &str, version: &str, all: &[PresetResult]) -> io::Result<()> {
+pub fn write(file: &Path, system: &str, all: &[PresetResult]) -> io::Result<()> {
     let text = fs::read_to_string(file)?;
     let (open, close) = (format!("<!-- real {system} -->\n"), format!("<!-- /real {system} -->"));
     let parts = text.split_once(&open).and_then(|(before, rest)| Some((before, rest.split_once(&close)?)));
@@ -58,7 +60,7 @@ pub fn write(file: &Path, system: &str, version: &str, all: &[PresetResult]) -> 
     }
     for played in all {
         let name = played.preset.rsplit('/').next().unwrap_or_default().trim_end_matches(".yaml");
-        let lines = preset_rows(name, played, &format!("{version}, {day}"), old);
+        let lines = preset_rows(name, played, &format!("{}, {day}", played.version), old);
         match presets.iter_mut().find(|(known, _)| *known == name) {
             Some(known) => known.1 = lines,
             None => presets.push((name, lines)),

@@ -37,6 +37,8 @@ pub(super) struct ReplicationStatus {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ReplicationActivity {
+    /// It is a primary.
+    Writing,
     /// It has applied all that it has received.
     Waiting,
     Applying,

@@ -18,9 +18,9 @@ use rustix::process::Signal;
 use super::session::{SessionPool, SqlRow};
 use crate::{
     clock::now,
+    postgres_remains::{self, DATA_FOLDER},
     process::{Process, give_to_unprivileged_user},
     run_environment::RunEnvironment,
-    shared_memory::{self, DATA_FOLDER},
 };
 
 /// The port for replication. Clients use a Unix socket, which only the owner of the folder can reach.
@@ -109,6 +109,11 @@ impl<'a> SqlHost<'a> {
         self.process.is_some()
     }
 
+    /// The error has the server's output.
+    pub(super) fn check_running(&self) -> io::Result<()> {
+        if self.is_running() { Ok(()) } else { Err(io::Error::other(self.log())) }
+    }
+
     /// Executes statements as the administrator.
     pub(super) fn query(&self, sql: &str) -> io::Result<SqlRow> {
         Ok(self.administrator.query(sql, ADMIN_TIMEOUT)?)
@@ -143,7 +148,7 @@ impl<'a> SqlHost<'a> {
         if let Some(process) = self.process.take() {
             process.signal_with_children(Signal::KILL);
         }
-        shared_memory::release(&self.folder);
+        postgres_remains::remove(&self.folder);
         self.application.close_idle();
         self.administrator.close_idle();
     }

@@ -38,10 +38,6 @@ fn settings_error(scenario: &Scenario, policy: &SqlPolicy) -> Option<&'static st
     let has_small_log = rules.max_wal_size.is_some_and(|size| Some(size) < usual.max_wal_size);
     let has_fraction = |span: SimDuration| !span.0.is_multiple_of(SimDuration::secs(1).0);
     let found = [
-        (
-            policy.patroni.is_some(),
-            "it has `failover: patroni`, and this tool starts neither Patroni nor etcd",
-        ),
         (scenario.workload.is_some(), "it has a workload, and this tool plays only scripts"),
         (policy.apply.iter().any(|delay| fixed_delay(delay).is_none()), ONLY_FIXED_DELAYS),
         (rules.show_after.is_some(), "it has `show_after`, and no setting delays a real writer's process"),
@@ -64,6 +60,14 @@ fn command_error(command: &Command, scenario: &Scenario, database: &dyn SqlDatab
         Command::Submit(operation) => {
             let Err(StepError::Unsupported(why)) = SqlRequest::new(operation, scenario) else { return None };
             return Some(why.to_owned());
+        }
+        _ if scenario.settings.sql().is_some_and(|policy| policy.patroni.is_some()) => {
+            let is_possible = match command {
+                Command::Admin(_, order) => matches!(order.task, Task::CutEtcd | Task::HealEtcd),
+                _ => matches!(command, Command::Join(_) | Command::Leave(_) | Command::SetClient { .. }),
+            };
+            return (!is_possible)
+                .then(|| "under Patroni this tool only cuts and heals the link to etcd".to_owned());
         }
         Command::Set(SettingChange::Apply { delay, .. }) if fixed_delay(delay).is_none() => {
             return Some(ONLY_FIXED_DELAYS.to_owned());

@@ -253,6 +253,7 @@ impl SqlDatabase for Mariadb {
                 && column(&format!("Last_{thread}_Errno")) != "0"
         };
         let activity = match (column("Slave_IO_Running"), column("Slave_SQL_Running")) {
+            _ if !is_replica => ReplicationActivity::Writing,
             _ if has_failed("IO") || has_failed("SQL") => ReplicationActivity::Stranded,
             (_, "Yes") if applied != (column("Master_Log_File"), column("Read_Master_Log_Pos")) => {
                 ReplicationActivity::Applying

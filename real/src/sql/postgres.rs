@@ -35,6 +35,8 @@ const COMMON_SETTINGS: &str = "shared_buffers = 16MB\nmax_connections = 40\nfsyn
 /// Over TCP a server offers its log and nothing else.
 const ACCESS_RULES: &str =
     "local all all trust\nlocal replication all trust\nhost replication all 127.0.0.0/8 trust\n";
+pub(super) const SCHEMA: &str =
+    "CREATE SCHEMA lab; CREATE TABLE lab.data (id integer PRIMARY KEY, value text, previous text)";
 /// All server processes have read a changed configuration after this time.
 const RELOAD_TIME: Duration = Duration::from_millis(50);
 /// Only its log tells that a standby cannot follow.
@@ -48,12 +50,12 @@ const STRANDED_SIGNS: [&str; 3] = [
 const STATUS_QUERY: &str = "SELECT pg_snapshot_xmax(pg_current_snapshot()) AS position, \
     CASE WHEN pg_is_in_recovery() THEN (SELECT lpad(upper(to_hex(received_tli)), 8, '0') FROM pg_stat_wal_receiver) \
         ELSE left(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline, \
-    CASE WHEN NOT pg_is_in_recovery() THEN 'waiting' WHEN pg_is_wal_replay_paused() THEN 'paused' \
+    CASE WHEN NOT pg_is_in_recovery() THEN 'writing' WHEN pg_is_wal_replay_paused() THEN 'paused' \
         WHEN pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn() THEN 'applying' ELSE 'waiting' END AS activity";
 
 #[derive(Debug)]
 pub(super) struct Postgres {
-    programs: PathBuf,
+    pub(super) programs: PathBuf,
 }
 
 impl Postgres {
@@ -79,11 +81,15 @@ fn socket_connection(folder: &Path) -> String {
 }
 
 /// The name of a standby in `synchronous_standby_names`. A preset's own names may need quotes.
-fn standby_name(node: NodeId) -> String {
+pub(super) fn standby_name(node: NodeId) -> String {
     format!("standby{}", node.index())
 }
 
 fn write_settings(host: &SqlHost, policy: &SqlPolicy) -> io::Result<()> {
+    host.write_data_file("postgresql.conf", &all_settings(host, policy))
+}
+
+pub(super) fn all_settings(host: &SqlHost, policy: &SqlPolicy) -> String {
     let rules = &policy.postgres;
     let millis = |span: SimDuration| format!("{}ms", to_duration(span).as_millis());
     let names: Vec<String> = (0..policy.apply.len()).map(NodeId::at).map(standby_name).collect();
@@ -113,10 +119,7 @@ fn write_settings(host: &SqlHost, policy: &SqlPolicy) -> io::Result<()> {
         ("hot_standby_feedback", rules.hot_standby_feedback.to_string()),
         ("lock_timeout", millis(rules.lock_timeout.unwrap_or(SimDuration::ZERO))),
     ];
-    host.write_data_file(
-        "postgresql.auto.conf",
-        &settings.map(|(name, it)| format!("{name} = '{it}'\n")).concat(),
-    )
+    COMMON_SETTINGS.to_owned() + &settings.map(|(name, value)| format!("{name} = '{value}'\n")).concat()
 }
 
 impl SqlDatabase for Postgres {
@@ -140,13 +143,9 @@ impl SqlDatabase for Postgres {
     fn create(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()> {
         let options = ["--username=lab", "--auth=trust", "--no-locale", "--no-sync", "--data-checksums"];
         run_unprivileged(self.program("initdb").args(options).arg(host.data_folder()))?;
-        host.write_data_file("postgresql.conf", COMMON_SETTINGS)?;
         host.write_data_file("pg_hba.conf", ACCESS_RULES)?;
         self.start(host, policy)?;
-        host.query(
-            "CREATE SCHEMA lab; CREATE TABLE lab.data (id integer PRIMARY KEY, value text, previous text)",
-        )
-        .map(drop)
+        host.query(SCHEMA).map(drop)
     }
 
     fn start(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()> {
@@ -213,6 +212,7 @@ impl SqlDatabase for Postgres {
         let is_stranded = host.follows.is_some() && STRANDED_SIGNS.iter().any(|sign| log.contains(sign));
         let activity = match row.get("activity").map(String::as_str) {
             _ if is_stranded => ReplicationActivity::Stranded,
+            Some("writing") => ReplicationActivity::Writing,
             Some("paused") => ReplicationActivity::Paused,
             Some("applying") => ReplicationActivity::Applying,
             _ => ReplicationActivity::Waiting,
@@ -223,9 +223,10 @@ impl SqlDatabase for Postgres {
 
     fn monitored_lag(&self, standby: &SqlHost, primary: Option<&SqlHost>) -> Option<Duration> {
         let name = standby_name(standby.node);
-        let lag = "coalesce(extract(epoch FROM replay_lag), 0) AS lag";
-        let row = primary?
-            .query(&format!("SELECT {lag} FROM pg_stat_replication WHERE application_name = '{name}' AND replay_lsn IS NOT NULL"));
+        let row = primary?.query(&format!(
+            "SELECT coalesce(extract(epoch FROM replay_lag), 0) AS lag FROM pg_stat_replication \
+             WHERE application_name = '{name}' AND replay_lsn IS NOT NULL"
+        ));
         Duration::try_from_secs_f64(row.ok()?.get("lag")?.parse().ok()?).ok()
     }
 

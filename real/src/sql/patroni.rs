@@ -1,0 +1,160 @@
+//! Patroni beside each PostgreSQL server, and one etcd. Only the connections to etcd go through the proxy:
+//! Patroni gives all standbys the same address of the primary.
+
+use std::{
+    fs::{self, File},
+    io::{self, Read as _, Write as _},
+    net::TcpStream,
+    path::PathBuf,
+    process::Command,
+    sync::Arc,
+    time::Duration,
+};
+
+use laggard::{
+    base::{NodeId, SimDuration},
+    protocol::sql::policy::{PatroniRules, PatroniSyncMode, SqlPolicy},
+};
+
+use super::{
+    database::{apply_delay, find_programs, version_number},
+    host::SqlHost,
+    postgres::{self, Postgres},
+};
+use crate::{
+    model::to_duration,
+    network_proxy::NetworkProxy,
+    process::{Process, give_to_unprivileged_user},
+    run_environment::RunEnvironment,
+};
+
+const ETCD_PORT: u16 = 7_479;
+const ETCD_PEER_PORT: u16 = 7_480;
+const REST_PORT: u16 = 7_408;
+
+#[derive(Debug)]
+pub(super) struct Patroni<'a> {
+    program: PathBuf,
+    postgres: Postgres,
+    rules: PatroniRules,
+    environment: &'a RunEnvironment,
+    /// The servers that the model has promoted. Among equal standbys Patroni prefers these.
+    favourites: Vec<NodeId>,
+    _etcd: Process,
+}
+
+fn find_program(name: &str) -> Result<PathBuf, String> {
+    let advice =
+        "`failover: patroni` needs `patroni` (pip install 'patroni[etcd3,psycopg3]') and `etcd` on the PATH";
+    Ok(find_programs(&[name], []).ok_or(advice)?.join(name))
+}
+
+pub(super) fn version() -> Result<String, String> {
+    Ok(format!("Patroni {}", version_number(&find_program("patroni")?)))
+}
+
+/// It listens at the address of each server, so that a server's link to itself is its link to etcd.
+fn start_etcd(mut etcd: Command, environment: &RunEnvironment, nodes: usize) -> io::Result<Process> {
+    let url =
+        |node: usize, port: u16| format!("http://{}", environment.server_address(NodeId::at(node), port));
+    let clients = (0..nodes).map(|node| url(node, ETCD_PORT)).collect::<Vec<_>>().join(",");
+    etcd.args(["--listen-client-urls", &clients, "--advertise-client-urls", &clients]);
+    etcd.args(["--listen-peer-urls", &url(0, ETCD_PEER_PORT), "--unsafe-no-fsync"]);
+    etcd.arg("--data-dir").arg(environment.folder.join("etcd"));
+    Process::spawn_unprivileged(&etcd, File::create(environment.folder.join("etcd.log"))?)
+}
+
+impl<'a> Patroni<'a> {
+    /// Starts etcd.
+    pub(super) fn new(
+        rules: PatroniRules,
+        (environment, proxy): (&'a RunEnvironment, &Arc<NetworkProxy>),
+        nodes: usize,
+        favourites: Vec<NodeId>,
+    ) -> Result<Self, String> {
+        let (program, postgres) = (find_program("patroni")?, Postgres::find()?);
+        let etcd = Command::new(find_program("etcd")?);
+        let started = proxy
+            .listen_by_link(environment, nodes, ETCD_PORT)
+            .and_then(|()| start_etcd(etcd, environment, nodes));
+        let etcd = started.map_err(|error| format!("etcd did not start: {error}"))?;
+        Ok(Self { program, postgres, rules, environment, favourites, _etcd: etcd })
+    }
+
+    /// Returns when the host's database answers. The first one becomes the primary.
+    pub(super) fn start(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()> {
+        let files = [
+            ("base.conf", postgres::all_settings(host, policy)),
+            ("patroni.yaml", self.settings(host, policy)),
+        ];
+        for (name, text) in files {
+            fs::write(host.folder.join(name), text)?;
+            give_to_unprivileged_user(&host.folder.join(name))?;
+        }
+        host.start(Command::new(&self.program).arg(host.folder.join("patroni.yaml")))
+    }
+
+    fn settings(&self, host: &SqlHost, policy: &SqlPolicy) -> String {
+        let (rules, seconds) = (self.rules, |span: SimDuration| to_duration(span).as_secs());
+        let (mode, is_strict) = match rules.synchronous_mode {
+            PatroniSyncMode::Off => ("false", false),
+            PatroniSyncMode::On => ("true", false),
+            PatroniSyncMode::Strict => ("true", true),
+            PatroniSyncMode::Quorum => ("quorum", false),
+        };
+        format!(
+            "scope: lab
+name: {name}
+tags: {{failover_priority: {priority}}}
+restapi: {{listen: '{rest}', connect_address: '{rest}'}}
+etcd3: {{hosts: '{etcd}', use_proxies: true}}
+watchdog: {{mode: 'off'}}
+bootstrap:
+  initdb: [data-checksums, no-locale, no-sync, encoding: UTF8]
+  dcs: {{ttl: {ttl}, loop_wait: {loop_wait}, retry_timeout: {retry}, maximum_lag_on_failover: {max_lag},
+    synchronous_mode: {mode}, synchronous_mode_strict: {is_strict}, failsafe_mode: {failsafe},
+    postgresql: {{use_pg_rewind: {rewinds}}}}}
+postgresql:
+  listen: '{address}'
+  connect_address: '{address}'
+  bin_dir: '{programs}'
+  data_dir: '{data}'
+  custom_conf: '{folder}/base.conf'
+  pgpass: '{folder}/pgpass'
+  authentication: {{superuser: {{username: lab}}, replication: {{username: lab}}}}
+  pg_hba: [local all all trust, 'host all,replication all 127.0.0.0/8 trust']
+  basebackup: [no-sync, checkpoint: fast]
+  recovery_conf: {{recovery_min_apply_delay: {delay}}}
+",
+            name = postgres::standby_name(host.node),
+            priority = 1 + u8::from(self.favourites.contains(&host.node)),
+            rest = self.environment.server_address(host.node, REST_PORT),
+            etcd = self.environment.link_address(host.node, host.node, ETCD_PORT),
+            ttl = seconds(rules.ttl),
+            loop_wait = seconds(rules.loop_wait),
+            retry = seconds(rules.retry_timeout),
+            max_lag = rules.max_failover_lag,
+            failsafe = rules.failsafe_mode,
+            rewinds = rules.rewind_time.is_some(),
+            address = host.address(),
+            programs = self.postgres.programs.display(),
+            data = host.data_folder().display(),
+            folder = host.folder.display(),
+            delay = apply_delay(host, policy).as_millis(),
+        )
+    }
+
+    /// True if the balancer's check `/replica` gets 200.
+    pub(super) fn is_healthy_replica(&self, node: NodeId) -> bool {
+        let lag = self.rules.replica_lag.map_or_else(String::new, |bytes| format!("?lag={bytes}"));
+        let ask = || -> io::Result<bool> {
+            let mut stream = TcpStream::connect(self.environment.server_address(node, REST_PORT))?;
+            stream.set_read_timeout(Some(Duration::from_secs(3)))?;
+            stream.write_all(format!("GET /replica{lag} HTTP/1.0\r\n\r\n").as_bytes())?;
+            let mut answer = String::new();
+            stream.read_to_string(&mut answer)?;
+            Ok(answer.split_whitespace().nth(1) == Some("200"))
+        };
+        ask().unwrap_or(false)
+    }
+}
