@@ -24,11 +24,10 @@ use laggard::{
     scenario::Scenario,
 };
 
-pub use self::host::PORT;
 use self::{
     client::{SessionToken, SqlRequest},
     database::{ReplicationActivity, ReplicationStatus, SqlDatabase},
-    host::{SqlHost, wait_until},
+    host::{PORT, SqlHost, wait_until},
     mariadb::Mariadb,
     patroni::Patroni,
     postgres::Postgres,

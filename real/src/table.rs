@@ -10,6 +10,8 @@ use std::{
 
 use crate::record::{ComparisonResult, ComparisonRow};
 
+/// The table lists this many results of one line in their order.
+const MAX_LISTED: usize = 3;
 const UNTIMED: &str = "times after the partition";
 
 /// A preset with the result of each run.
@@ -107,12 +109,28 @@ fn differences(runs: &[Vec<ComparisonRow>]) -> Vec<(String, String, String)> {
             continue;
         }
         let same = runs.iter().flatten().filter(|other| other.what == row.what);
-        let mut real: Vec<&str> = same.clone().map(|row| &*row.real).collect();
-        real.dedup();
+        let real = summary(same.clone());
         let lucky = runs.len() - same.filter(|row| !row.verdict.agrees()).count();
         let luck =
             if lucky > 0 { format!(" (luck: {lucky} of {} runs agree)", runs.len()) } else { String::new() };
-        found.push((row.what.clone(), row.model.clone(), real.join(", ") + &luck));
+        found.push((row.what.clone(), row.model.clone(), real + &luck));
     }
     found
+}
+
+/// The servers' results in the rows of several runs. Of many different times only the range.
+fn summary<'a>(mut rows: impl Iterator<Item = &'a ComparisonRow> + Clone) -> String {
+    let mut results: Vec<&str> = rows.clone().map(|row| &*row.real).collect();
+    results.dedup();
+    if results.len() <= MAX_LISTED {
+        return results.join(", ");
+    }
+    // A longer text has a longer time.
+    results.sort_by_key(|text| (text.len(), *text));
+    results.dedup();
+    let differs_in_time_only = rows.all(|row| row.verdict != ComparisonResult::Different);
+    match results[..] {
+        [least, _, .., most] if differs_in_time_only => format!("{least} to {most}"),
+        _ => results.join(", "),
+    }
 }

@@ -24,7 +24,7 @@ use crate::{
 };
 
 /// The port for replication. Clients use a Unix socket, which only the owner of the folder can reach.
-pub const PORT: u16 = 7_432;
+pub(super) const PORT: u16 = 7_432;
 /// The limit for all that an administrator waits for. On an idle machine most of it takes a second.
 const ADMIN_TIMEOUT: Duration = Duration::from_secs(150);
 
