@@ -235,7 +235,7 @@ fn a_settled_cluster_stays_as_it_is() {
         let (is_settled, mut changes) = (timeline.simulation().settled(), false);
         let mut future = timeline.simulation().clone();
         run_on(&mut future, &[millis(2_000_000)], |_, facts| {
-            changes |= facts.iter().any(|it| it.kind.changes_data())
+            changes |= facts.iter().any(|it| it.kind.changes_data());
         });
         prop_assert!(!(is_settled && changes), "data changed after `settled`");
         prop_assert!(future.settled(), "never settles: {}", describe(&future));

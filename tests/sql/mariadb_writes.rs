@@ -257,6 +257,6 @@ fn mariadb_31_the_old_primary_rejoins_with_its_extra_row_unless_a_guard_stops_it
 #[test]
 fn mariadb_32_a_replica_shows_commits_in_the_order_of_its_primary() {
     over_seeds(|seed| {
-        TestCluster::new("mariadb", "apply: {uniform: {min: 0ms, max: 50ms}}", seed).check_commit_order()
+        TestCluster::new("mariadb", "apply: {uniform: {min: 0ms, max: 50ms}}", seed).check_commit_order();
     });
 }

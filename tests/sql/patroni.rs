@@ -111,7 +111,9 @@ fn patroni_02_the_balancer_adds_six_to_eight_seconds_to_a_switchover() {
 fn patroni_02_a_reader_whom_the_balancer_sends_to_a_dead_host_waits() {
     let mut cluster = quiet("", "", 1);
     let row = cluster.insert_everywhere().row;
-    [DB2, DB3].into_iter().for_each(|server| cluster.fault(NodeFault::Crash, server));
+    for server in [DB2, DB3] {
+        cluster.fault(NodeFault::Crash, server);
+    }
     let read = cluster.submit((BALANCED, None), row, KeyOperation::Read);
     assert_within(cluster.until(|it| it.answer(read).is_some()), 12.4..=12.6);
     assert!(!cluster.answer(read).is_some_and(OperationOutcome::is_ok));
@@ -192,10 +194,14 @@ fn patroni_06_without_etcd_the_primary_stops_before_its_lock_runs_out() {
 fn patroni_06_while_all_of_etcd_is_down_nobody_writes() {
     over_seeds(|seed| {
         let mut cluster = busy("", seed);
-        SERVERS.into_iter().for_each(|server| cluster.admin(server, AdminTask::CutEtcd));
+        for server in SERVERS {
+            cluster.admin(server, AdminTask::CutEtcd);
+        }
         cluster.wait(60.0);
         assert_within(direct_outage(&cluster), 35.0..=50.0 + INTERVAL);
-        SERVERS.into_iter().for_each(|server| cluster.admin(server, AdminTask::HealEtcd));
+        for server in SERVERS {
+            cluster.admin(server, AdminTask::HealEtcd);
+        }
         let primary =
             |it: &TestCluster| SERVERS.into_iter().find(|one| it.view(*one).role == SqlRole::Primary);
         assert_within(cluster.until(|it| primary(it).is_some()), 0.0..=2.0);
@@ -219,8 +225,8 @@ fn patroni_07_the_clean_stop_of_an_isolated_primary_lasts_until_its_standbys_tim
 fn patroni_08_the_isolated_primary_returns_as_a_standby_of_nobody_with_its_lost_writes() {
     over_seeds(|seed| {
         let mut cluster = isolate_primary(REWIND, seed);
-        let lost = lost_writes(&cluster);
-        let (first, last) = (lost[0], lost[lost.len() - 1]);
+        let dropped = lost_writes(&cluster);
+        let (first, last) = (dropped[0], dropped[dropped.len() - 1]);
         assert_within(last.at - first.at, 10.0 - 2.0 * INTERVAL..=25.0);
         assert_all_within(&cluster.times_of(DB1, "ready"), first.at + 59.0..=first.at + 70.0);
         let view = cluster.view(DB1);
@@ -329,7 +335,9 @@ fn patroni_12_a_silent_synchronous_standby_is_replaced_when_its_key_has_run_out(
     let outages = |mode: &str, gone: &[NodeId]| {
         over_seeds(|seed| {
             let mut cluster = busy(&format!("synchronous_mode: {mode}"), seed);
-            gone.iter().for_each(|server| cluster.fault(NodeFault::Crash, *server));
+            for server in gone {
+                cluster.fault(NodeFault::Crash, *server);
+            }
             cluster.wait(70.0);
             direct_outage(&cluster)
         })
@@ -352,7 +360,9 @@ fn patroni_13_in_failsafe_mode_the_primary_needs_no_etcd_while_all_members_answe
         } else {
             cluster.admin(DB3, AdminTask::CutEtcd);
         }
-        [DB1, DB2].into_iter().for_each(|server| cluster.admin(server, AdminTask::CutEtcd));
+        for server in [DB1, DB2] {
+            cluster.admin(server, AdminTask::CutEtcd);
+        }
         cluster.wait(60.0);
         direct_outage(&cluster) < INTERVAL + 0.01
     };

@@ -306,18 +306,18 @@ fn postgres_20_first_one_waits_a_minute_for_its_first_standby() {
         let mut cluster = postgres(FIRST_ONE, 1);
         cluster.insert_everywhere();
         if is_frozen {
-            cluster.fault(NodeFault::Freeze, DB2)
+            cluster.fault(NodeFault::Freeze, DB2);
         } else {
-            cluster.isolate(DB2)
+            cluster.isolate(DB2);
         }
         cluster.wait(3.0);
         let write = cluster.insert(DB1);
         assert_within(cluster.until_confirmed(write), 56.9..=57.0);
         assert_eq!(cluster.view(DB1).synchronous, [DB3]);
         if is_frozen {
-            cluster.fault(NodeFault::Thaw, DB2)
+            cluster.fault(NodeFault::Thaw, DB2);
         } else {
-            cluster.heal()
+            cluster.heal();
         }
         cluster.until(|it| it.view(DB1).synchronous == [DB2]);
         assert_eq!(cluster.view(DB2).received, 2);

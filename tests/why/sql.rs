@@ -230,3 +230,17 @@ fn a_waiting_commit_is_in_a_log() {
     let findings = WriteHistory::of(&line, WriteId(1)).expect("a write").findings;
     assert_eq!(findings.last(), Some(&WriteFinding::Logged(vec![NodeId(0), NodeId(2)])));
 }
+
+/// Seen on MariaDB 10.11.19, after a clean stop as after a kill.
+#[test]
+fn a_restart_costs_a_mariadb_replica_the_writes_that_it_has_only_received() {
+    let steps =
+        "{write: {key: x, value: 1}}, {pause: 1s}, {destroy: db1}, {stop: db2}, {stop: db3}, {restart: db2}";
+    for (system, section, lost) in
+        [("mariadb", "semi_sync: after_sync", 1), ("postgres", "synchronous_standby_names: db2", 0)]
+    {
+        let line =
+            run_of(system, &format!("{section}, apply: 5s"), &format!("script: [{steps}, {{pause: 9s}}]"));
+        assert_eq!(line.ledger().lost_writes(line.simulation()), lost, "{system}");
+    }
+}

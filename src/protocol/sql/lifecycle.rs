@@ -34,7 +34,7 @@ impl SqlServer {
     pub(super) fn start_database(&mut self, ctx: &mut SqlContext) {
         let is_stranded = ctx.policy.is_postgres() && self.upstream.fault == Some(ReplicationFault::Diverged);
         if self.upstream.needs.is_some() {
-            self.connect(ctx);
+            self.begin_copy(ctx);
         } else if is_stranded && ctx.policy.patroni.is_none() {
             ctx.emit(SqlEvent::StartRefused);
         } else {
@@ -112,6 +112,12 @@ impl SqlServer {
         self.close_links(ctx);
         self.disconnect(ctx);
         self.upstream.state = ReceiverState::Idle;
+        if !ctx.policy.is_postgres() && self.role != SqlRole::Primary {
+            // A replica with GTIDs drops its relay log when it starts, even the writes that it has acknowledged (seen on
+            // MariaDB 10.11.19).
+            self.log.truncate(self.replay.applied);
+            self.replay.backlog.clear();
+        }
         self.stored = self.log.end();
         self.commits.is_semi_sync_suspended = false;
         self.replay.query_until = ctx.now;
@@ -206,7 +212,16 @@ impl SqlServer {
         self.stop_now(ctx);
         self.follow(primary, ctx);
         self.upstream.needs = self.upstream.needs.filter(|it| *it == CopyKind::Full).or(Some(kind));
-        self.connect(ctx);
+        self.begin_copy(ctx);
+    }
+
+    /// The files take their time. The server has the data of the end of it.
+    pub(super) fn begin_copy(&mut self, ctx: &mut SqlContext) {
+        let is_rewind = self.upstream.needs == Some(CopyKind::Rewind);
+        let duration = ctx.policy.patroni.and_then(|rules| rules.rewind_time).filter(|_| is_rewind);
+        if self.upstream.primary.is_some() {
+            self.rest_for(SimDuration(duration.unwrap_or(COPY_TIME).0 - CLEAN_START.0), ctx);
+        }
     }
 
     pub(super) fn on_copy(&mut self, from: NodeId, copy: &DataCopy, ctx: &mut SqlContext) {
@@ -215,8 +230,6 @@ impl SqlServer {
         if kind == CopyKind::Rewind && !self.try_rewind(copy, ctx) {
             return;
         }
-        let rewind_time =
-            ctx.policy.patroni.and_then(|rules| rules.rewind_time).filter(|_| kind == CopyKind::Rewind);
         ctx.emit(if kind == CopyKind::Rewind {
             SqlEvent::Rewound { from }
         } else {
@@ -227,10 +240,7 @@ impl SqlServer {
         if copy.applied < self.log.end() {
             self.queue_for_apply(copy.applied, ctx);
         }
-        // The files take their time. Only then does the database start, and connect.
-        let duration = rewind_time.unwrap_or(COPY_TIME);
-        self.process = ProcessState::Starting(ctx.wake_after(duration, SqlTimer::Transition));
-        self.rest_for(SimDuration(duration.0.saturating_sub(CLEAN_START.0)), ctx);
+        self.boot(CLEAN_START, ctx);
     }
 
     /// Returns false if `pg_rewind` leaves the data as it is.

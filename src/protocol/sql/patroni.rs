@@ -8,7 +8,7 @@
 //! ```
 
 use super::{
-    DemotionCause, ProcessState, ReplicationFault, SqlEvent, SqlRole, SqlServer, SqlTimer,
+    DemotionCause, ProcessState, ReceiverState, ReplicationFault, SqlEvent, SqlRole, SqlServer, SqlTimer,
     context::SqlContext,
     log::SqlPosition,
     message::{MemberAnswer, SqlMessageBody as Body},
@@ -248,8 +248,8 @@ impl SqlServer {
         } else if self.upstream.fault == Some(ReplicationFault::Diverged) && rules.rewind_time.is_some() {
             return self.request_copy(leader, CopyKind::Rewind, ctx);
         }
-        if self.upstream.needs.is_some() && !self.is_upstream((leader, self.upstream.connection)) {
-            self.connect(ctx);
+        if self.upstream.needs.is_some() && self.upstream.state == ReceiverState::Idle {
+            self.begin_copy(ctx);
         }
         self.restart_database(ctx);
     }
