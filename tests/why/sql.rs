@@ -220,7 +220,7 @@ fn a_standby_whose_log_is_gone_needs_a_copy_and_the_time_of_it() {
         matches!(commands[..], [Command::Admin(_, order)] if order.task == AdminTask::Copy),
         "{commands:?}"
     );
-    assert!(*after >= SimDuration::secs(2), "{after}");
+    assert!(*after >= SimDuration::secs(1), "{after}");
 }
 
 #[test]

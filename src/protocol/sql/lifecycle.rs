@@ -20,8 +20,8 @@ const CLEAN_START: SimDuration = SimDuration::millis(100);
 const CRASH_RECOVERY: SimDuration = SimDuration::millis(300);
 /// PostgreSQL 27.
 const PROMOTION: SimDuration = SimDuration::millis(150);
-/// A rewind, or a copy of a small database (PostgreSQL 32).
-const COPY_TIME: SimDuration = SimDuration::secs(2);
+/// A rewind took 1.3 to 2.0 s (PostgreSQL 32). A copy of a small database takes as long here.
+const COPY_TIME: SimDuration = SimDuration::millis(1_650);
 /// Without `wal_keep_size`, a primary has dropped the last common checkpoint after this many bytes (PostgreSQL 32).
 const REWIND_REACH: u64 = 80_000_000;
 /// A primary is under load if it has written this many entries in this time.
