@@ -152,7 +152,8 @@ fn tell(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepPicture> {
     let class = Class::open(scenario, seed, names);
     for (_, cookie) in class.phones.iter().filter(|_| scenario.lesson.is_some()) {
         // Before the story, phones are clients of the run.
-        let write = format!("PUT /kv/early?level=one&at={}", scenario.replicas[0].name);
+        let level = if scenario.settings.sql().is_some() { "" } else { "level=one&" };
+        let write = format!("PUT /kv/early?{level}at={}", scenario.replicas[0].name);
         assert_eq!(class.ask(&write, cookie, "7").0, 200, "{}", scenario.title);
     }
     let after_step = |step| {

@@ -75,7 +75,7 @@ fn the_advice_leads_through_a_failover_by_hand() {
     advises(&mut stage, "f⏎|", "f: give db3 the data of db2");
     card_shows(&mut stage, 3, &["cannot follow"]);
     stage.keys("frewind to db2⏎|");
-    card_shows(&mut stage, 3, &["STARTING"]);
+    card_shows(&mut stage, 3, &["DB DOWN"]);
     advises(&mut stage, "||", "1 then f: tell db1 to follow db2");
     stage.keys("1fcopy db2⏎|||");
     assert!(stage.snapshot().convergence.converged(), "{}", stage.text(120, 36));
