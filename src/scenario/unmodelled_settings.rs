@@ -86,7 +86,8 @@ mod tests {
         let schema = schema();
         let maps = schema["$defs"].as_object().unwrap().values().chain([&schema]);
         for settings in maps.filter_map(|map| map["properties"].as_object()) {
-            for name in settings.keys() {
+            // The lock of Patroni expires; a `ttl` anywhere else is meant for a value.
+            for name in settings.keys().filter(|name| *name != "ttl" || !settings.contains_key("loop_wait")) {
                 assert_eq!(unmodelled_help(name), None, "{name}");
             }
         }

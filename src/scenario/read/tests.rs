@@ -250,7 +250,7 @@ error: a setting is missing in `script[4].set`
 6 |   - set: {}
   |     ^^^
   |
-  = help: give at least one of `access`, `anti_entropy`, `at`, `by`, `client`, `coordinator`, `duplicate`, `guarantees`, `hints`, `latency`, `latency_percent`, `link`, `loss`, `max_lag`, `min_replicas`, `n`, `read`, `read_repair`, `reads_from`, `reorder`, `route`, `timeout`, `when_unable`, `write`
+  = help: give at least one of `access`, `anti_entropy`, `apply`, `at`, `by`, `client`, `coordinator`, `duplicate`, `guarantees`, `hints`, `latency`, `latency_percent`, `link`, `loss`, `max_lag`, `min_replicas`, `n`, `read`, `read_repair`, `reads_from`, `reorder`, `route`, `semi_sync`, `standby`, `synchronous_commit`, `synchronous_standby_names`, `timeout`, `when_unable`, `write`
 
 error: `replica` needs `holds` or `lacks` or `siblings`
  --> test.yaml:8:6
