@@ -62,9 +62,10 @@ impl HistoryViewer {
         Ok(Arc::clone(&self.verdicts))
     }
 
-    /// `None`: the thread still judges.
+    /// `None` until the rows have their marks. The thread may end while a picture is drawn, and that picture must not show
+    /// a verdict above unmarked rows.
     pub(crate) fn history_verdict(&self) -> Option<&HistoryVerdict> {
-        self.verdicts.get()
+        self.verdicts.get().filter(|_| self.is_marked)
     }
 
     /// Marks the rows when the verdicts are known. Returns true the first time.

@@ -234,3 +234,15 @@ pub(super) fn hostile() -> Stage {
     }
     judged(&format!("[{}]", &text[1..]), ObjectModel::Register, "⏎")
 }
+
+#[test]
+fn a_verdict_that_comes_between_a_snapshot_and_its_picture_waits_for_the_next_one() {
+    let mut stage = unjudged(BAD, ObjectModel::CasRegister);
+    let (done, end) = mpsc::channel();
+    let viewer = stage.ui.history().expect("a history");
+    viewer.judge(NonZeroUsize::MIN, move || done.send(()).expect("a test")).expect("a thread");
+    end.recv().expect("a verdict");
+    assert!(viewer.history_verdict().is_none());
+    stage.settle();
+    assert!(stage.ui.history().is_some_and(|viewer| viewer.history_verdict().is_some()));
+}
