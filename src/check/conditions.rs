@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use std::fmt;
+
 use crate::{
     action::{
         Condition, CountRange, ExpectedOutcome, HistoryModel, OperationCondition, OperationKind,
@@ -39,27 +41,39 @@ impl ConditionJudge<'_> {
     /// Judges `condition` at the present instant.
     pub fn judge(&self, condition: &Condition) -> Verdict {
         let at = self.simulation.position();
-        let claim = |holds: bool, text: String| Verdict::from_evidence((!holds).then_some(text), at);
+        let claim = |holds: bool, text: fmt::Arguments<'_>| {
+            Verdict::from_evidence((!holds).then(|| text.to_string()), at)
+        };
         let count = |what: &str, wanted: &CountRange, got: u64| {
-            claim(wanted.contains(got), format!("{what}: {got}, expected {wanted}"))
+            claim(wanted.contains(got), format_args!("{what}: {got}, expected {wanted}"))
         };
         match condition {
-            Condition::Settled => {
-                claim(self.simulation.settled(), "something is still on its way that changes data".into())
-            }
+            Condition::Settled => claim(
+                self.simulation.settled(),
+                format_args!("something is still on its way that changes data"),
+            ),
             Condition::Converged { within } => self.judge_converged(*within),
-            Condition::Diverged => claim(!self.simulation.converged(), "all replicas hold the same".into()),
+            Condition::Diverged => {
+                claim(!self.simulation.converged(), format_args!("all replicas hold the same"))
+            }
+            Condition::Replica { node, key, expected }
+                if satisfies(self.simulation.held(*node, *key), expected) =>
+            {
+                Verdict::Holds
+            }
             Condition::Replica { node, key, expected } => {
                 let (held, names) = (self.simulation.held(*node, *key), self.simulation.names());
                 let (node, key, found) =
                     (names.node(*node), names.key(*key), format_versions(held.all_versions()));
-                let text = format!("{node} holds {key} = {found}, expected {}", format_expected(expected));
-                claim(satisfies(held, expected), text)
+                claim(
+                    false,
+                    format_args!("{node} holds {key} = {found}, expected {}", format_expected(expected)),
+                )
             }
             Condition::Primary(node) => {
-                let text =
-                    format!("{} does not take itself for the primary", self.simulation.names().node(*node));
-                claim(self.simulation.primaries().any(|primary| primary == *node), text)
+                let is_primary = self.simulation.primaries().any(|primary| primary == *node);
+                let name = &self.simulation.scenario().replicas[node.index()].name;
+                claim(is_primary, format_args!("{name} does not take itself for the primary"))
             }
             Condition::LastRead(read) => self.judge_read(read),
             Condition::LastOperation { kind, client, expected } => {
@@ -78,20 +92,21 @@ impl ConditionJudge<'_> {
             Condition::Upholds { guarantee, client } => self.ledger.guarantee(*guarantee, *client),
             Condition::Violated { guarantee, client } => match self.ledger.guarantee(*guarantee, *client) {
                 Verdict::Violated(_) => Verdict::Holds,
-                Verdict::Holds => claim(false, format!("{} was upheld", guarantee.name())),
+                Verdict::Holds => claim(false, format_args!("{} was upheld", guarantee.name())),
                 unknown @ Verdict::Unknown(_) => unknown,
             },
             Condition::Available(share) => self.judge_availability(*share, at),
             Condition::TimeToConsistency { quantile, at_most } => {
                 self.judge_time_to_consistency(*quantile, *at_most)
             }
-            Condition::Elapsed(span) => {
-                claim(at.at.0 >= span.0, format!("{} have passed, expected {span}", SimDuration(at.at.0)))
-            }
+            Condition::Elapsed(span) => claim(
+                at.at.0 >= span.0,
+                format_args!("{} have passed, expected {span}", SimDuration(at.at.0)),
+            ),
             Condition::All(parts) => self.judge_all(parts),
             Condition::Any(parts) => self.judge_any(parts),
             Condition::Not(inner) => match self.judge(inner) {
-                Verdict::Holds => claim(false, "the opposite of what was expected holds".into()),
+                Verdict::Holds => claim(false, format_args!("the opposite of what was expected holds")),
                 Verdict::Violated(_) => Verdict::Holds,
                 unknown @ Verdict::Unknown(_) => unknown,
             },
