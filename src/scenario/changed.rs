@@ -7,13 +7,17 @@
 //! set.n=3                    gives this value to every `set` step that changes `n`
 //! if_version.ann=last        makes every write of ann conditional
 //! promote_instead_of.a=b     promotes b wherever the script promotes or restarts a
+//! system=redis               also removes the settings of another protocol
 //! ```
 
 use std::sync::Arc;
 
 use serde_yaml::{Mapping, Value};
 
-use super::{Scenario, locate::DocumentTree, problem::quoted, protocol, rules::OPERATIONS};
+use super::{
+    Scenario, locate::DocumentTree, model::DEFAULT_CLIENT, problem::quoted, protocol, rules::OPERATIONS,
+    systems::find_profile,
+};
 
 impl Scenario {
     /// Applies the changes to the text of the preset and reads it again. Line numbers stay those of the original text.
@@ -53,7 +57,15 @@ fn apply_change(preset: &mut Value, change: &str) -> Result<(), String> {
             Ok(())
         }
         "clocks" => Err("clocks can only be made right; what stamps writes is cluster.clocks".into()),
+        "system" => {
+            remove_foreign_settings(preset, &value);
+            entry_mut(preset, path).map(|system| *system = value)
+        }
         _ => {
+            if path.starts_with("clients.") && items(preset, "clients").next().is_none() {
+                let name = (Value::from("name"), Value::from(DEFAULT_CLIENT));
+                *entry_mut(preset, "clients")? = Value::from(vec![Mapping::from_iter([name])]);
+            }
             match path.split_once('.') {
                 Some(("set", key)) => change_steps(preset, |step| override_setting(step, key, &value)),
                 Some(("if_version", client)) => {
@@ -69,6 +81,20 @@ fn apply_change(preset: &mut Value, change: &str) -> Result<(), String> {
             Ok(())
         }
     }
+}
+
+/// Removes the settings that the protocol of `system` does not have.
+fn remove_foreign_settings(preset: &mut Value, system: &Value) -> Option<()> {
+    let protocol = find_profile(system.as_str()?)?.protocol()?;
+    let cluster = preset.get_mut("cluster")?.as_mapping_mut()?;
+    if cluster.get("replication").is_some_and(|replication| replication.get(protocol).is_none()) {
+        cluster.shift_remove("replication");
+    }
+    if protocol != protocol::PROTOCOLS[0] {
+        cluster.shift_remove("conflicts");
+        cluster.shift_remove("versions");
+    }
+    Some(())
 }
 
 /// Offers each step of the script to `change`, which returns `None` for a step that it leaves alone.

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     file::{Lesson, PhoneAccess},
+    systems::DatabaseSystem,
     what_if::PresetChange,
 };
 use crate::{
@@ -24,6 +25,7 @@ pub struct Scenario {
     /// The preset as it was written; empty where there is no file.
     pub text: Arc<str>,
     pub about: String,
+    pub system: Option<DatabaseSystem>,
     /// A warning about the name of its `system`.
     pub caveat: Option<&'static str>,
     pub lesson: Option<Arc<Lesson>>,
@@ -235,6 +237,7 @@ impl Scenario {
             title: "Untitled".into(),
             text: "".into(),
             about: String::new(),
+            system: None,
             caveat: None,
             lesson: None,
             goal: None,

@@ -21,4 +21,4 @@ mod script;
 mod settings;
 
 pub(crate) use resolver::{ErrorText, LevelUsage, PresetResolver, ProtocolConfig};
-use resolver::{LineMode, group_digits, key_id};
+use resolver::{LineMode, key_id};

@@ -5,11 +5,13 @@
 //! `chosen here:` and says why.
 //!
 //! `system: cassandra` in a preset lays the preset over the profile, `laggard systems` prints it, and `docs/systems.md`
-//! is made from it.
+//! is made from it. `own_settings` names our cures in the words of the system.
 
-use std::{fmt, sync::LazyLock};
+use std::{collections::BTreeMap, fmt, sync::LazyLock};
 
 use serde::{Deserialize, Serialize};
+
+use super::{units::parse_duration, what_if::PresetChange};
 
 macro_rules! systems {
     ($($(#[$doc:meta])* $system:ident $name:literal $(or $alias:literal)?),* $(,)?) => {
@@ -68,6 +70,10 @@ pub struct SystemProfile {
     /// Built-in presets that show what the system is known for.
     #[serde(borrow)]
     pub presets: Vec<&'static str>,
+    /// The system's own words for our settings, by `KEY=VALUE` or `KEY`. `{}` stands for the value, `{s}` and `{ms}` for a
+    /// duration in that unit. Empty for a system that nobody can install.
+    #[serde(default)]
+    own_settings: BTreeMap<String, String>,
     /// In the order of the file.
     #[serde(skip)]
     settings: Vec<DefaultSetting>,
@@ -139,6 +145,34 @@ impl SystemProfile {
 
     pub fn settings(&self) -> impl Iterator<Item = &DefaultSetting> {
         self.settings.iter()
+    }
+
+    /// The key of its section below `cluster.replication`.
+    pub(super) fn protocol(&self) -> Option<&str> {
+        self.settings()
+            .find_map(|setting| setting.path.strip_prefix("cluster.replication.")?.split('.').next())
+    }
+
+    /// A change `PATH=VALUE` in the words of this system; `None` if it has no such setting.
+    pub fn own_setting(&self, set: &str) -> Option<String> {
+        let inside = set.strip_prefix("cluster.replication.").and_then(|set| set.split_once('.'));
+        let set = inside.map_or(set, |(_protocol, set)| set);
+        let (key, value) = set.split_once('=')?;
+        let template = self.own_settings.get(set).or(self.own_settings.get(key))?;
+        // The duration may stand in a map: `{timeout: 1s}`.
+        let nanos = value.trim_end_matches('}').rsplit(' ').next().and_then(|it| parse_duration(it).ok());
+        let in_units = |unit: u64| (nanos.unwrap_or(0) / unit).to_string();
+        Some(
+            template
+                .replace("{s}", &in_units(1_000_000_000))
+                .replace("{ms}", &in_units(1_000_000))
+                .replace("{}", value),
+        )
+    }
+
+    /// False if the real system cannot be set up as the change asks.
+    pub fn has_settings_for(&self, change: &PresetChange) -> bool {
+        self.own_settings.is_empty() || change.set.iter().all(|set| self.own_setting(set).is_some())
     }
 
     /// The setting at `path`, from the top, or the one that `path` lies in (`anti_entropy: off`); `None` if this system

@@ -11,10 +11,11 @@ use crate::{
         file::{ClockSkew, ClusterConfig, ReplicaItem, ReplicasConfig},
         limits::MAX_REPLICAS,
         path::{DocumentPath, PathRef},
+        units::group_digits,
     },
 };
 
-use super::{PresetResolver, group_digits};
+use super::PresetResolver;
 
 /// The number of replicas where the preset states none.
 const DEFAULT_REPLICAS: usize = 3;

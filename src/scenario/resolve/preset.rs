@@ -19,10 +19,11 @@ use crate::{
         path::{BorrowedPath, DocumentPath, PathRef},
         problem::{DocumentErrors, ErrorCollector, nearest, quoted},
         read::{read_path, read_text},
+        units::group_digits,
     },
 };
 
-use super::{LineMode, PresetResolver, group_digits, key_id, resolver::NameTable};
+use super::{LineMode, PresetResolver, key_id, resolver::NameTable};
 
 /// The one key of a preset that names none.
 const DEFAULT_KEY: &str = "x";
@@ -108,6 +109,7 @@ impl PresetResolver<'_> {
             title: preset.title.clone(),
             text: self.report.document().source().text.as_str().into(),
             about,
+            system: preset.system,
             caveat: self.caveat(),
             lesson: preset.lesson.clone().map(Arc::new),
             goal,

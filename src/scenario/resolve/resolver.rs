@@ -12,7 +12,7 @@ use crate::{
         limits::{MAX_NAME_LENGTH, MAX_SPAN, MAX_VALUE_LENGTH, MIN_PERIOD},
         path::{DocumentPath, PathRef},
         problem::{ErrorCollector, quoted},
-        units::write_duration,
+        units::{group_digits, write_duration},
         what_if::PresetChange,
     },
 };
@@ -309,11 +309,4 @@ impl PresetResolver<'_> {
 
 pub(super) fn key_id(index: usize) -> KeyId {
     KeyId(u32::try_from(index).unwrap_or(u32::MAX))
-}
-
-/// `10000` as `10,000`.
-pub(super) fn group_digits(number: usize) -> String {
-    let digits = number.to_string();
-    let groups = digits.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy);
-    groups.collect::<Vec<_>>().join(",")
 }

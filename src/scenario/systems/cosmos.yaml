@@ -12,3 +12,7 @@ cluster:
         timeout: 3s     # chosen here: how a region finds a leader is not published
       ack_every: 1s     # chosen here: how often replicas report is not published
       timeout: 2s       # chosen here: clients choose
+
+own_settings:
+  level=strong: "the default consistency level Strong"
+  levels=strong: "no weaker level in a request"

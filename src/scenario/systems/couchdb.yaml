@@ -22,3 +22,6 @@ cluster:
         style: push_pull     # chosen here: two databases replicate both ways
         digest: vector       # chosen here: a replication asks for the revisions that it lacks
   conflicts: winner          # manual, Replication and conflict model: all replicas pick the same revision and keep the others
+
+own_settings:
+  anti_entropy: "a continuous replication"

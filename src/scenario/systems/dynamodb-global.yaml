@@ -11,3 +11,7 @@ cluster:
         timeout: 3s   # chosen here: ATC 2022, §3, has the leader hold a lease, and does not say how long
       ack_every: 1s   # chosen here: how often replicas report is not published
       timeout: 2s     # chosen here: clients choose
+
+own_settings:
+  levels=strong: "ConsistentRead=true"
+  level=strong: "multi-Region strong consistency"

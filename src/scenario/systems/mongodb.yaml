@@ -14,3 +14,10 @@ cluster:
         timeout: 10s              # repl_set_config.idl: electionTimeoutMillis 10000
       durability: journal         # repl_set_config.idl: writeConcernMajorityJournalDefault true
       timeout: 2s                 # chosen here: clients choose; wtimeout and timeoutMS have no default
+
+own_settings:
+  acks=majority: "w=majority"
+  acks: "a write concern w that counts every member"
+  reads_from=primary: "readPreference=primary"
+  durability=journal: "journal=true"
+  election: "settings.electionTimeoutMillis = {ms}"

@@ -19,3 +19,15 @@ cluster:
         quorum: 2                 # sentinel.conf: monitor mymaster … 2
       durability: {snapshot: 1h}  # redis.conf: save 3600 1 (that for 100 and 10000 changes sooner is left out); appendonly no
       timeout: 2s                 # chosen here: clients choose
+
+own_settings:
+  acks=majority: "WAIT for half of the replicas, rounded up, after each write"
+  acks: "WAIT {} TIMEOUT after each write"
+  min_replicas: "min-replicas-to-write {}"
+  max_lag: "min-replicas-max-lag {s}"
+  reads_from=primary: "clients ask Sentinel for the master, also for reads"
+  cut_off=refuse: "replica-serve-stale-data no"
+  durability=journal: "appendonly yes, appendfsync always"
+  sync_delay: "repl-diskless-sync-delay {s}"
+  failover: "sentinel down-after-milliseconds NAME {ms}"
+  failover.after: "sentinel down-after-milliseconds NAME {ms}"

@@ -29,3 +29,11 @@ cluster:
   versions:
     kind: dotted             # riak_core_bucket_type.erl: dvv_enabled true
     truncate_at: 50          # riak_core_bucket_type.erl: big_vclock and small_vclock 50
+
+own_settings:
+  levels=one: "w=1, r=1"
+  levels: "w={}, r={}"
+  sloppy=false: "pw and pr as high as w and r"
+  cluster.conflicts=siblings: "allow_mult true"
+  anti_entropy: "anti_entropy = active, anti_entropy.tick = {s}s"
+  n: "n_val {}"
