@@ -5,22 +5,28 @@ mod admin_code;
 mod appearance_args;
 mod args;
 mod config;
+mod cures;
 mod export;
+mod figure_tables;
 mod given;
 mod handout;
 mod headless;
 mod json;
 mod judge;
+mod judge_args;
 mod linear;
 mod link;
 mod long_run;
 mod new;
 mod notes;
 mod output;
+mod progress;
 mod repeated_lines;
 mod screen;
 mod serve;
 mod settings;
+mod sweep;
+mod sweep_args;
 mod systems;
 mod why;
 
@@ -94,17 +100,21 @@ fn dispatch(args: &Args, out: &mut ConsoleOutput) -> CliResult {
         Some(CliCommand::Lesson { lessons, presentation }) => screen::run_lessons(lessons, presentation, out),
         Some(CliCommand::Notes { appearance }) => notes::notes(appearance, out),
         Some(CliCommand::New { name }) => new::new(name.as_deref(), out),
-        Some(CliCommand::Run { preset, json, seed, set, why, at }) => {
+        Some(CliCommand::Run { preset, json, seed, seeds, set, why, at }) => {
             let scenario = apply_changes(load(preset, out)?, set)?;
             let seed = seed.map_or(scenario.seed, Seed);
             let at = at.as_deref().map(|at| parse_time(at, "--at")).transpose()?;
             let format = if *json { ExplanationFormat::Json } else { ExplanationFormat::Sentences };
-            match why {
-                Some(subject) => why::why(&scenario, seed, (subject, at), format, out),
-                None if *json => Ok(json::run(&scenario, seed, out)),
-                None => Ok(headless::run(&scenario, seed, out)),
+            match (why, seeds) {
+                (Some(subject), _) => why::why(&scenario, seed, (subject, at), format, out),
+                (None, Some(seeds)) => sweep::run_seeds(scenario, *seeds, format, out),
+                (None, None) if *json => Ok(json::run(&scenario, seed, out)),
+                (None, None) => Ok(headless::run(&scenario, seed, out)),
             }
         }
+        Some(CliCommand::Cures(args)) => cures::cures(args, out),
+        Some(CliCommand::Sweep(args)) => sweep::sweep(args, out),
+        Some(CliCommand::Merge(args)) => sweep::merge(args, out),
         Some(CliCommand::Check { presets, seed }) => Ok(headless::check(presets, seed.map(Seed), out)),
         Some(CliCommand::Serve(args)) => serve::serve(args, out),
         Some(CliCommand::Export(args)) => export::export(args, out),

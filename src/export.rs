@@ -15,6 +15,7 @@ mod run;
 mod shiviz;
 mod words;
 
+pub use csv::csv_field;
 pub use run::{ExportError, ExportFormat, ExportedRun, find_key};
 pub use words::answer_details;
 

@@ -22,6 +22,8 @@ mod runs;
 pub mod sentences;
 #[cfg_attr(target_family = "wasm", path = "serve/unavailable.rs")]
 pub mod serve;
+pub mod statistics;
+pub mod sweep;
 mod system;
 pub mod terminal;
 pub mod tui;

@@ -28,8 +28,8 @@ use windows as here;
 pub(crate) use files::{create_private, describe_io_error};
 pub(crate) use folder::user_folder;
 pub(crate) use here::{
-    TerminalReader, can_suspend, has_exited, is_writable, plain_output_reason, set_mouse,
-    survive_file_size_limit, suspend, watch_signals, write_to_terminal,
+    TerminalReader, can_suspend, exit_on_termination, has_exited, is_writable, plain_output_reason,
+    set_mouse, survive_file_size_limit, suspend, watch_signals, write_to_terminal,
 };
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use here::{raise_file_limit, set_tcp_user_timeout};

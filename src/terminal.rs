@@ -13,5 +13,6 @@ pub mod guard;
 pub mod input;
 pub mod paint;
 pub mod screen;
+pub mod shell;
 pub mod svg;
 pub mod theme;

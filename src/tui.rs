@@ -40,7 +40,6 @@ mod timebar;
 pub mod ui;
 mod views;
 
-pub use act::shell_quote;
 pub(crate) use qr_code::fit_qr_code;
 
 #[cfg(test)]

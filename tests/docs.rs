@@ -47,6 +47,29 @@ fn the_documented_keys_are_those_of_the_registry() {
 }
 
 #[test]
+fn the_documented_columns_are_those_of_a_sweep() {
+    let rows = laggard::sweep::columns().map(|(name, meaning)| format!("| `{name}` | {meaning} |"));
+    check_part(
+        "docs/many-runs.md",
+        "columns",
+        &format!("| column | meaning |\n|-|-|\n{}\n", rows.collect::<Vec<_>>().join("\n")),
+    );
+}
+
+#[test]
+fn the_documented_table_of_cures_is_what_the_program_prints() {
+    let arguments = ["cures", "tests/cases/replica-cure.yaml"];
+    let output = Command::new(env!("CARGO_BIN_EXE_laggard")).args(arguments).current_dir(root()).output();
+    let text = String::from_utf8(output.expect("a program").stdout).expect("text");
+    let (table, _) = text.split_once("\nTo paste").expect("a table");
+    check_part(
+        "docs/many-runs.md",
+        "cures",
+        &format!("```text\n$ laggard {}\n{table}```\n", arguments.join(" ")),
+    );
+}
+
+#[test]
 fn the_readme_names_the_commands_that_run_and_test_in_their_order() {
     let text = fs::read_to_string(root().join("README.md")).expect("the document");
     let at = |what: &str| text.find(what).unwrap_or_else(|| panic!("the README lacks {what}"));

@@ -21,8 +21,8 @@ const FLOORS: [&[&str]; 8] = [
     &["protocol", "session", "scenario"],
     &["sim"],
     &["check", "timeline"],
-    &["lab", "histories", "export", "sentences"],
-    &["tui", "serve", "classroom"],
+    &["lab", "histories", "export", "sentences", "statistics"],
+    &["tui", "serve", "classroom", "sweep"],
     &["cli", "main"],
 ];
 
@@ -30,7 +30,7 @@ const FLOORS: [&[&str]; 8] = [
 const BESIDE: [(&str, &[&str]); 7] = [
     ("terminal", &["base", "system"]),
     ("export", &["lab", "histories", "sentences"]),
-    ("lab", &["sentences"]),
+    ("lab", &["sentences", "statistics"]),
     ("action", &["data", "net"]),
     ("scenario", &["protocol"]),
     ("classroom", &["tui"]),

@@ -2,20 +2,23 @@
 
 use std::{net::SocketAddr, path::PathBuf};
 
-use clap::{
-    Parser, Subcommand, ValueEnum,
-    builder::{PossibleValue, PossibleValuesParser, TypedValueParser},
-};
+use clap::{Parser, Subcommand, ValueEnum, builder::PossibleValue};
 use clap_complete::Shell;
 
 use crate::{
-    check::{history::ObjectModel, linear::ConsistencyCheck},
-    histories::HistoryFormat,
+    sweep::SeedRange,
     terminal::cast::AsciicastVersion,
     tui::ui::{ClusterLayout, Motion, Toggle, View},
 };
 
-pub(super) use super::appearance_args::{AppearanceArgs, ColorArg, ThemeArg};
+pub(super) use super::{
+    appearance_args::{AppearanceArgs, ColorArg, ThemeArg},
+    judge_args::JudgeArgs,
+};
+use super::{
+    judge_args::JUDGE_HELP,
+    sweep_args::{CURES_HELP, CuresArgs, MergeArgs, SWEEP_HELP, SweepArgs},
+};
 
 /// Watch replicas disagree and come to agree: a laboratory for eventual consistency in the terminal.
 #[derive(Debug, Parser)]
@@ -155,12 +158,15 @@ pub(super) enum CliCommand {
     Run {
         /// A built-in name, a YAML file, or - for standard input
         preset: String,
-        /// One JSON object a line: the header, every fact, the verdicts
+        /// One JSON object a line: the header, every fact, the verdicts; with --seeds, a line for each run
         #[arg(long)]
         json: bool,
         /// Run with this seed instead of the preset's
         #[arg(long, value_name = "N")]
         seed: Option<u64>,
+        /// Run with each of these seeds, such as 1..1000, and say in how many it goes wrong
+        #[arg(long, value_name = "FIRST..LAST", conflicts_with_all = ["seed", "why"])]
+        seeds: Option<SeedRange>,
         /// Change the preset first, such as cluster.clocks=hlc, levels=quorum or clocks=right; as often as wanted
         #[arg(long, value_name = "PATH=VALUE")]
         set: Vec<String>,
@@ -172,6 +178,14 @@ pub(super) enum CliCommand {
         #[arg(long, value_name = "TIME", requires = "why")]
         at: Option<String>,
     },
+    /// Try each cure that fits a preset over many seeds: what does it cure, and at what price?
+    #[command(after_help = CURES_HELP)]
+    Cures(CuresArgs),
+    /// Play settings against seeds on all cores, or one shard of that on each machine
+    #[command(after_help = SWEEP_HELP)]
+    Sweep(SweepArgs),
+    /// Join the shards of a sweep into one table or file; exit status 1 names the missing ones
+    Merge(MergeArgs),
     /// Lint presets, then run every claim and expectation of theirs
     Check {
         /// Built-in names or YAML files
@@ -369,108 +383,4 @@ impl ValueEnum for View {
         // An exported run has no second run to compare it with.
         (*self != Self::Compare).then(|| PossibleValue::new(self.name()).help(self.doc()))
     }
-}
-
-const JUDGE_HELP: &str = "\
-Linearizable, key by key: every operation takes effect at one moment between its invocation and its return; an
-operation whose outcome is unknown (:info, or no return) may do so at any later moment, or never; one that failed did
-not happen. Keys are a :key field, or Jepsen's independent tuples [key value]. Every key starts as nil (register,
-cas-register), the empty text (kv) or the empty set.
-
---consistency sequential asks for less: one order of the operations on all keys that keeps what each process did one after
-another; real time between processes does not count. It may take the whole budget where linearizability takes none.
-
-The keys race: each is searched with 50,000 steps (or 8 an operation), then with 8 times as many, and so on up to
---steps; the first round that finds a violation is the last. What a budget ends is unknown, never guessed. A file may have 256 MiB and 2,000,000
-events.
-
-With --screen the file is read first, and refused as ever if it is malformed; then its operations are shown while they
-are judged: ] and [ go from violation to violation, n through what shows one, / filters, Enter explains, ? has every
-key. Leaving ends with the verdict's status, 3 if it was not waited for.
-
-Exit status: 0 every key holds, 1 a key is violated, 2 the file is malformed, 3 it could not be told.";
-
-#[derive(Debug, clap::Args)]
-#[expect(clippy::struct_excessive_bools, reason = "flags of a command line")]
-pub(super) struct JudgeArgs {
-    /// A file, or - for standard input
-    pub(super) history: String,
-
-    /// What the operations act on
-    #[arg(long, value_parser = one_of(&MODELS))]
-    pub(super) model: ObjectModel,
-
-    /// What the order of the operations must keep
-    #[arg(long, value_parser = one_of(&CONSISTENCIES), default_value = "linearizable")]
-    pub(super) consistency: ConsistencyCheck,
-
-    /// How the file is written
-    #[arg(long, value_parser = one_of(&FORMATS), default_value = "auto")]
-    pub(super) format: FormatChoice,
-
-    /// What every key holds at first, as EDN (3, "tea", #{1 2}); `any` lets each key begin with a value of its own
-    /// [default: nil, "", #{} or 0, by model]
-    #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
-    pub(super) initial: Option<String>,
-
-    /// Steps that the search of one key may take
-    #[arg(long, value_name = "N", default_value_t = 100_000_000)]
-    pub(super) steps: u64,
-
-    /// Memory that the search of one key may use; as many keys are searched at once as there are cores
-    #[arg(long, value_name = "MIB", default_value_t = 1_024)]
-    pub(super) memory: u32,
-
-    /// As one JSON object
-    #[arg(long, conflicts_with = "screen")]
-    pub(super) json: bool,
-
-    /// On the screen: every operation, the first violation chosen and marked
-    #[arg(long)]
-    pub(super) screen: bool,
-
-    #[command(flatten, next_help_heading = "With --screen")]
-    pub(super) appearance: AppearanceArgs,
-}
-
-const MODELS: [(ObjectModel, &str, &str); 5] = [
-    (ObjectModel::Register, "register", "read, write"),
-    (ObjectModel::CasRegister, "cas-register", "read, write, cas [old new]"),
-    (ObjectModel::Kv, "kv", "Strings by key: get, put, append"),
-    (ObjectModel::Set, "set", "add, remove, and read of all members"),
-    (ObjectModel::Counter, "counter", "add of a whole number, and read of the sum"),
-];
-
-const CONSISTENCIES: [(ConsistencyCheck, &str, &str); 2] = [
-    (ConsistencyCheck::Linearizable, "linearizable", "Real time, key by key"),
-    (ConsistencyCheck::Sequential, "sequential", "The order of each process, all keys together"),
-];
-
-/// `None`: the content of the file decides. Clap would take a plain `Option` for a flag that may be missing.
-type FormatChoice = Option<HistoryFormat>;
-
-const FORMATS: [(FormatChoice, &str, &str); 5] = [
-    (None, "auto", "By the content of the file"),
-    (Some(HistoryFormat::Edn), "edn", "Maps of Jepsen and Knossos, key-value lines of porcupine"),
-    (
-        Some(HistoryFormat::JepsenLog),
-        "jepsen-log",
-        "Lines `0 :invoke :read nil` of Jepsen's log, history.txt or the console, with anything before them",
-    ),
-    (Some(HistoryFormat::Json), "json", "Objects, in an array or one after another"),
-    (
-        Some(HistoryFormat::Etcd),
-        "etcd",
-        "Operations of porcupine in the operations.json of etcd's robustness tests",
-    ),
-];
-
-/// Parses one of these names, each with its help.
-fn one_of<T: Copy + Send + Sync>(
-    all: &'static [(T, &'static str, &'static str)],
-) -> impl TypedValueParser<Value = T> {
-    let names = all.iter().map(|(_, name, says)| PossibleValue::new(*name).help(*says));
-    PossibleValuesParser::new(names).try_map(|name| {
-        all.iter().find(|(_, known, _)| *known == name).map(|(value, ..)| *value).ok_or("not one of them")
-    })
 }

@@ -5,7 +5,7 @@ use std::{io::ErrorKind, path::Path};
 use crate::{
     scenario::problem::quoted,
     system::{WriteMode, write_whole_file},
-    tui::shell_quote,
+    terminal::shell::shell_quote,
 };
 
 use super::output::{CliResult, ConsoleOutput, file_error};

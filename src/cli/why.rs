@@ -25,7 +25,7 @@ use crate::{
         problem::{nearest, quoted},
     },
     sim::Simulation,
-    tui::shell_quote,
+    terminal::shell::set_options,
 };
 
 /// How the answer is written.
@@ -64,8 +64,7 @@ pub(super) fn why(
         out.print(&format!("{sentence}\n"));
     }
     for tried in findings.tried.iter().filter(|tried| matches!(tried.result, ChangeResult::Prevented(_))) {
-        let sets = tried.change.set.iter().map(|set| format!(" --set {}", shell_quote(set)));
-        out.print(&format!(" {}\n", sets.collect::<String>()));
+        out.print(&format!("  {}\n", set_options(&tried.change.set)));
     }
     Ok(0)
 }

@@ -63,10 +63,12 @@ fn list(items: impl Iterator<Item: ToString>) -> String {
 }
 
 fn write_row(text: &mut String, fields: &[String; 23]) {
-    let fields = fields.each_ref().map(|field| {
-        let is_plain = !field.contains([',', '"', '\r', '\n']);
-        if is_plain { field.clone() } else { format!("\"{}\"", field.replace('"', "\"\"")) }
-    });
-    text.push_str(&fields.join(","));
+    text.push_str(&fields.each_ref().map(|field| csv_field(field)).join(","));
     text.push_str("\r\n");
+}
+
+/// In quotes if RFC 4180 asks for them.
+pub fn csv_field(text: &str) -> String {
+    let is_plain = !text.contains([',', '"', '\r', '\n']);
+    if is_plain { text.to_owned() } else { format!("\"{}\"", text.replace('"', "\"\"")) }
 }

@@ -14,6 +14,7 @@
 
 mod admin_options;
 mod change_options;
+mod cure_trials;
 mod operation_costs;
 mod prevention;
 mod repair_attempt;
@@ -22,16 +23,18 @@ mod target;
 mod write_history;
 
 use std::collections::BTreeMap;
-use std::{collections::VecDeque, task::Poll};
+use std::{collections::VecDeque, sync::Arc, task::Poll};
 
 use crate::{
     action::Command,
     base::{MessageId, NodeId, SimDuration},
     scenario::PresetChange,
+    statistics::CureRanking,
 };
 
 use super::{Timeline, freshness::find_conflicts};
 pub use crate::sentences::ChangeCost;
+use cure_trials::CureTrials;
 pub use prevention::ChangeResult;
 use prevention::ChangedReplay;
 pub use repair_attempt::{BlindOverwrite, DiagnosisSubject};
@@ -69,6 +72,8 @@ pub struct DiagnosisResult {
     pub conflict_with: Option<NodeId>,
     /// The present experiment.
     pub trying: Option<String>,
+    /// The changes under many seeds so far, after [`Diagnosis::try_cures`].
+    pub cures: Option<Arc<CureRanking>>,
 }
 
 #[derive(Debug)]
@@ -83,6 +88,7 @@ pub struct Diagnosis {
     target: Option<PreventionTarget>,
     changes: VecDeque<PresetChange>,
     replay: Option<ChangedReplay>,
+    trials: Option<CureTrials>,
 }
 
 impl Diagnosis {
@@ -124,6 +130,7 @@ impl Diagnosis {
             target: None,
             changes: VecDeque::new(),
             replay: None,
+            trials: None,
         }
     }
 
@@ -131,8 +138,18 @@ impl Diagnosis {
         &self.findings
     }
 
+    /// Also plays each change under many seeds, after all other experiments. `timeline` is that of [`Self::new`].
+    pub fn try_cures(&mut self, timeline: &Timeline) {
+        if let (Some(target), None) = (&self.target, &self.trials) {
+            let changes = change_options::change_candidates(target, timeline);
+            self.trials = Some(CureTrials::new(target, changes.into_iter()));
+        }
+    }
+
     pub fn is_over(&self) -> bool {
-        self.attempt.is_none() && self.replay.is_none() && self.repairs.is_empty() && self.changes.is_empty()
+        let has_experiment = self.attempt.is_some() || self.replay.is_some();
+        let has_trials = self.trials.as_ref().is_some_and(|trials| !trials.is_over);
+        !has_experiment && !has_trials && self.repairs.is_empty() && self.changes.is_empty()
     }
 
     /// Goes on for about `steps` steps of the simulation.
@@ -186,6 +203,10 @@ impl Diagnosis {
             return;
         } else if let (Some(change), Some(target)) = (self.changes.pop_front(), &self.target) {
             self.replay = ChangedReplay::new(target, change);
+            return;
+        } else if let (Some(trials), Some(target)) = (&mut self.trials, &self.target) {
+            let newer = trials.advance(target, left).map(Arc::new);
+            self.findings.cures = newer.or(self.findings.cures.take());
             return;
         }
         if self.attempt.is_none() && self.repairs.is_empty() {

@@ -1,6 +1,6 @@
 //! The facts behind an explanation: how a replica stands, what the experiments found, and which steps a script lacks.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::Arc};
 
 use crate::{
     action::Command,
@@ -12,6 +12,7 @@ use crate::{
         missing_write_text, prevention_lines, read_text, repair_text, standby_lines, stranded_text,
     },
     sim::{EventKind, Fact, MessageView},
+    statistics::CureRanking,
 };
 
 use super::{
@@ -31,6 +32,8 @@ pub struct Explanation {
     pub lines: Vec<String>,
     /// The changes that would have prevented it, for a comparison with the run.
     pub preventions: Vec<PresetChange>,
+    /// All changes with their prices, once the user has asked for them.
+    pub cures: Option<Arc<CureRanking>>,
     /// The read that it is about.
     pub read: Option<OperationId>,
 }
@@ -71,7 +74,7 @@ impl Narrator<'_> {
         lines.extend(findings.trying.as_ref().map(|change| format!("Trying: {change} …")));
         let prevented = |tried: &&TestedChange| matches!(tried.result, ChangeResult::Prevented(_));
         let preventions = findings.tried.iter().filter(prevented).map(|tried| tried.change.clone()).collect();
-        Explanation { lines, preventions, read: None }
+        Explanation { lines, preventions, cures: findings.cures.clone(), read: None }
     }
 
     /// The same about a read. It begins with the read, unless the subject is the read's own anomaly.
@@ -191,8 +194,6 @@ impl Narrator<'_> {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
     use super::*;
     use crate::{
         lab::{self, diagnosis::Diagnosis},

@@ -1,7 +1,7 @@
 //! The headless run: performs the script of a preset, waits until nothing changes any more, and judges the
 //! expectations.
 
-use std::sync::Arc;
+use std::{fmt, sync::Arc};
 
 use crate::{
     action::{Command, Condition, WorkloadSwitch},
@@ -9,11 +9,12 @@ use crate::{
     check::Verdict,
     scenario::{Scenario, StepAction, StepTiming},
     sim::Fact,
+    statistics::{LatencyRecorder, RunCount, RunFigures},
 };
 
 use super::{
-    ClockState, CommandSource, Laboratory, LaboratoryOptions, LaboratoryRequest, LessonPrompt, LoggedCommand,
-    StaleReadAction, Timeline,
+    CommandSource, LessonPrompt, LoggedCommand, Timeline,
+    script::{CHECK_INTERVAL, RunTarget, RunnerPoll, ScriptRunner, StepResult},
 };
 
 #[derive(Debug)]
@@ -26,6 +27,8 @@ pub struct RunReport {
     pub judged: Vec<(usize, Arc<str>)>,
     /// The positions after each performed step.
     pub step_positions: Vec<RunPosition>,
+    /// The number of steps that were refused or waited in vain.
+    pub failed_steps: u64,
 }
 
 #[derive(Debug)]
@@ -58,67 +61,93 @@ const MAX_STEPS: u64 = 5_000_000;
 /// writes.
 const DELIVERY_INTERVAL: usize = 64;
 
+/// What the caller needs of a run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum RunDetail {
+    /// Every finding, and each fact before the next step of the script: a narrator looks at the state beside it.
+    Story,
+    /// Only the findings that do not hold, and facts in larger batches.
+    Figures,
+}
+
 /// Runs a scenario to its end and passes every fact to `on_fact`.
 pub fn run(scenario: &Arc<Scenario>, seed: Seed, on_fact: impl FnMut(&Timeline, &Fact)) -> RunReport {
-    run_within(scenario, seed, MAX_STEPS, on_fact)
+    run_within(scenario, seed, (MAX_STEPS, RunDetail::Story), on_fact)
+}
+
+/// Runs a scenario to its end, and returns its figures and its number of steps.
+pub fn measure(scenario: &Arc<Scenario>, seed: Seed) -> (RunFigures, u64) {
+    let mut latencies = LatencyRecorder::default();
+    let report =
+        run_within(scenario, seed, (MAX_STEPS, RunDetail::Figures), |_, fact| latencies.observe(fact));
+    let mut figures = latencies.finish(&report.timeline);
+    figures[RunCount::FailedSteps] = report.failed_steps;
+    for finding in &report.findings {
+        match finding.verdict {
+            Verdict::Holds => {}
+            Verdict::Violated(_) => figures[RunCount::FailedExpectations] += 1,
+            Verdict::Unknown(_) => figures[RunCount::UnknownExpectations] += 1,
+        }
+    }
+    (figures, report.timeline.position().step)
 }
 
 fn run_within(
     scenario: &Arc<Scenario>,
     seed: Seed,
-    max_steps: u64,
+    (max_steps, detail): (u64, RunDetail),
     on_fact: impl FnMut(&Timeline, &Fact),
 ) -> RunReport {
-    let (clock, first_stale_read) = (ClockState::Running, StaleReadAction::Ignore);
-    let start = LaboratoryOptions { seed, first_stale_read, clock };
-    let laboratory = Laboratory::new(Arc::clone(scenario), start);
-    let mut run = HeadlessRun { laboratory, max_steps, facts: FactFeed { delivered: 0, on_fact } };
+    let timeline = Timeline::new(Arc::clone(scenario), seed);
+    let mut run = HeadlessRun { timeline, max_steps, detail, facts: FactFeed { delivered: 0, on_fact } };
+    let (mut runner, mut failed_steps) = (ScriptRunner::new(Arc::clone(scenario)), 0);
     let (mut findings, mut said, mut judged, mut step_positions) =
         (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-    let mut report = |line, what, verdict| findings.push(ExpectationResult { line, what, verdict });
+    let mut report = |line, what: fmt::Arguments<'_>, verdict: Verdict| {
+        if detail == RunDetail::Story || !verdict.holds() {
+            findings.push(ExpectationResult { line, what: what.to_string(), verdict });
+        }
+    };
     // A claim of a lesson that is never false teaches nothing.
-    let mut always_true: Vec<usize> = (0..scenario.script.len()).collect();
-    always_true.retain(|step| scenario.lesson.is_some() && claim_holds(*step, run.timeline()));
+    let is_true = |step: &usize| scenario.lesson.is_some() && claim_holds(*step, &run.timeline);
+    let mut always_true: Vec<usize> = (0..scenario.script.len()).filter(is_true).collect();
     loop {
-        let next = run.laboratory.next_step();
-        run.perform(LaboratoryRequest::NextStep);
-        run.facts.deliver(run.laboratory.timeline());
-        let Some(done) = run.laboratory.take_step_result() else {
+        let next = runner.next();
+        let Some(done) = run.perform_step(&mut runner) else {
             if let Some(step) = scenario.script.get(next) {
-                let what = format!("step {} and all after it", next + 1);
-                report(step.line, what, cut_off(run.timeline()));
+                report(step.line, format_args!("step {} and all after it", next + 1), cut_off(&run.timeline));
             }
             break;
         };
-        always_true.retain(|step| claim_holds(*step, run.timeline()));
-        let at = run.timeline().position();
+        always_true.retain(|step| claim_holds(*step, &run.timeline));
+        let at = run.timeline.position();
         said.extend(done.said.map(|said| (at, said)));
         judged.extend(done.judged.map(|choice| (done.step, choice)));
         step_positions.push(at);
-        let step = format!("step {}", done.step + 1);
+        let number = done.step + 1;
         for (what, verdict) in done.verdicts {
-            report(done.line, format!("{step}, {what}"), verdict);
+            report(done.line, format_args!("step {number}, {what}"), verdict);
         }
         if done.failed.is_some() {
-            report(done.line, step, Verdict::from_evidence(done.failed, at));
+            failed_steps += 1;
+            report(done.line, format_args!("step {number}"), Verdict::from_evidence(done.failed, at));
         }
     }
     for step in always_true {
         let why = "it is true at every moment of the lesson, and so it teaches nothing; still true";
-        let verdict = Verdict::from_evidence(Some(why.into()), run.timeline().position());
-        report(scenario.script[step].line, format!("step {}, the claim", step + 1), verdict);
+        let verdict = Verdict::from_evidence(Some(why.into()), run.timeline.position());
+        report(scenario.script[step].line, format_args!("step {}, the claim", step + 1), verdict);
     }
     let timeline = run.finish();
     let is_complete = timeline.position().step < max_steps;
     for (number, expectation) in (1..).zip(&scenario.expect) {
-        let judge = || timeline.judge(&expectation.condition);
-        let verdict = if is_complete { judge() } else { cut_off(&timeline) };
-        report(expectation.line, format!("expectation {number}"), verdict);
+        let verdict = if is_complete { timeline.judge(&expectation.condition) } else { cut_off(&timeline) };
+        report(expectation.line, format_args!("expectation {number}"), verdict);
     }
     if !is_complete && scenario.expect.is_empty() && step_positions.len() == scenario.script.len() {
-        report(0, "the end of the run".into(), cut_off(&timeline));
+        report(0, format_args!("the end of the run"), cut_off(&timeline));
     }
-    RunReport { timeline, findings, said, judged, step_positions }
+    RunReport { timeline, findings, said, judged, step_positions, failed_steps }
 }
 
 /// True if [`run`] ended this line at its limit of steps.
@@ -196,53 +225,90 @@ impl<F: FnMut(&Timeline, &Fact)> FactFeed<F> {
 }
 
 struct HeadlessRun<F> {
-    laboratory: Laboratory,
+    timeline: Timeline,
     max_steps: u64,
+    detail: RunDetail,
     facts: FactFeed<F>,
 }
 
 impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
-    fn timeline(&self) -> &Timeline {
-        self.laboratory.timeline()
-    }
-
-    /// Performs a request as fast as possible. The messages of the laboratory are for people, so they are dropped.
-    fn perform(&mut self, request: LaboratoryRequest) {
-        drop(self.laboratory.handle(request));
-        let left = self.max_steps.saturating_sub(self.timeline().position().step);
-        let left = usize::try_from(left).unwrap_or(usize::MAX);
-        let deliver = |laboratory: &Laboratory| self.facts.deliver(laboratory.timeline());
-        drop(self.laboratory.run_to_completion(DELIVERY_INTERVAL, left, deliver));
-    }
-
-    /// Stops the workload and runs on until nothing changes any more and every client has its answer.
-    fn finish(mut self) -> Timeline {
-        let settled = || LaboratoryRequest::RunWithin(Condition::Settled, REST_LIMIT);
-        let simulation = self.timeline().simulation();
-        if simulation.workload_running() {
-            let now = simulation.position().at;
-            let workload = simulation.scenario().workload.as_ref();
-            let end = match simulation.workload_stops() {
-                Some(end) => LaboratoryRequest::Wait(end.since(now)),
-                None if workload.is_some_and(|workload| workload.max_operations.is_some()) => settled(),
-                None => LaboratoryRequest::Wait(WORKLOAD_LIMIT),
-            };
-            self.perform(end);
-            if self.timeline().simulation().workload_running() {
-                let stop = vec![Command::Workload(WorkloadSwitch::Stop)];
-                self.perform(LaboratoryRequest::Execute(stop, CommandSource::Program));
+    /// `None` after the last step of the script, or if the run is cut off.
+    fn perform_step(&mut self, runner: &mut ScriptRunner) -> Option<StepResult> {
+        loop {
+            let poll = runner.poll(&mut self.timeline);
+            self.deliver();
+            match poll {
+                RunnerPoll::Pending(target) => self.reach(&target)?,
+                RunnerPoll::StepDone(result) => return Some(result),
+                RunnerPoll::Finished => return None,
             }
         }
-        self.perform(settled());
-        let mut timeline = self.laboratory.into_timeline();
-        // A client without a timeout (WAIT 0) may never get its answer.
-        while timeline.simulation().operations_with_timeout() > 0
-            && timeline.position().step < self.max_steps
-            && timeline.step_within(SimTime(u64::MAX))
-        {
-            self.facts.deliver(&timeline);
+    }
+
+    /// Runs on until the target is reached or can no longer be; `None` if the run is cut off before. A second without
+    /// events counts as a step.
+    fn reach(&mut self, target: &RunTarget) -> Option<()> {
+        let mut left = self.max_steps.saturating_sub(self.timeline.position().step);
+        let mut is_over = target.state(&self.timeline).is_some();
+        while !is_over {
+            (left > 0).then_some(())?;
+            let began = self.timeline.position();
+            let until = if let RunTarget::Time(time) = target { *time } else { began.at + CHECK_INTERVAL };
+            for _ in 0..DELIVERY_INTERVAL {
+                let has_stepped = target.advance(&mut self.timeline, until);
+                is_over = target.state(&self.timeline).is_some();
+                if is_over || !has_stepped {
+                    break;
+                }
+            }
+            left = left.saturating_sub((self.timeline.position().step - began.step).max(1));
+            self.deliver();
         }
-        timeline
+        Some(())
+    }
+
+    fn until_settled(&self) -> RunTarget {
+        RunTarget::Condition {
+            condition: Condition::Settled,
+            deadline: self.timeline.position().at + REST_LIMIT,
+        }
+    }
+
+    /// Ends the workload, and runs on until nothing changes any more and every client has its answer.
+    fn finish(mut self) -> Timeline {
+        let simulation = self.timeline.simulation();
+        if simulation.workload_running() {
+            let workload = simulation.scenario().workload.as_ref();
+            let end = match simulation.workload_stops() {
+                Some(end) => RunTarget::Time(end),
+                None if workload.is_some_and(|workload| workload.max_operations.is_some()) => {
+                    self.until_settled()
+                }
+                None => RunTarget::Time(simulation.position().at + WORKLOAD_LIMIT),
+            };
+            self.reach(&end);
+        }
+        if self.timeline.simulation().workload_running() {
+            drop(self.timeline.apply(Command::Workload(WorkloadSwitch::Stop), CommandSource::Program));
+            self.deliver();
+        }
+        self.reach(&self.until_settled());
+        // A client without a timeout (WAIT 0) may never get its answer.
+        while self.timeline.simulation().operations_with_timeout() > 0
+            && self.timeline.position().step < self.max_steps
+            && self.timeline.step_within(SimTime(u64::MAX))
+        {
+            self.deliver();
+        }
+        self.facts.deliver(&self.timeline);
+        self.timeline
+    }
+
+    fn deliver(&mut self) {
+        let waiting = self.timeline.position().step - self.facts.delivered;
+        if self.detail == RunDetail::Story || waiting >= DELIVERY_INTERVAL as u64 {
+            self.facts.deliver(&self.timeline);
+        }
     }
 }
 
@@ -255,7 +321,7 @@ mod tests {
         let text = "title: long\ncluster:\n  replicas: 3\n  replication: {leaderless: {anti_entropy: {every: 1s}}}\n\
                     script:\n  - pause: 30s\n  - pause: 3650d\n  - say: The end.\nexpect:\n  - converged\n";
         let scenario = Arc::new(Scenario::from_text("long", text.as_bytes()).expect("a preset"));
-        let report = run_within(&scenario, Seed(1), 10_000, |_, _| ());
+        let report = run_within(&scenario, Seed(1), (10_000, RunDetail::Story), |_, _| ());
         let told: Vec<String> =
             report.findings.iter().map(|it| format!("{}: {:?}", it.what, it.verdict)).collect();
         assert_eq!(told.len(), 2, "{told:?}");
@@ -275,7 +341,13 @@ mod tests {
     #[test]
     fn a_run_without_expectations_is_unknown_if_it_was_cut_off() {
         let exit_code = |stop| {
-            run_within(&preset(&format!("workload: {{stop: {stop}}}")), Seed(1), 1_000, |_, _| ()).exit_code()
+            run_within(
+                &preset(&format!("workload: {{stop: {stop}}}")),
+                Seed(1),
+                (1_000, RunDetail::Story),
+                |_, _| (),
+            )
+            .exit_code()
         };
         assert_eq!((exit_code("300000000s"), exit_code("1s")), (3, 0));
     }

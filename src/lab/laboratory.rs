@@ -4,7 +4,7 @@
 //! ```text
 //!   handle(request) ──► advance(until, steps) ──► snapshot()
 //!         ▲                                            │       a screen, an HTTP client: the actor, by the wall clock
-//!         └────────────────────────────────────────────┘       lines of text, a headless run: run_to_completion
+//!         └────────────────────────────────────────────┘       lines of text: run_to_completion
 //! ```
 //!
 //! The newest notification answers a request, at once or after some time.
@@ -29,10 +29,7 @@ pub use state::{Laboratory, LaboratoryOptions, StaleReadAction};
 
 use std::sync::Arc;
 
-use crate::{
-    action::Command,
-    base::{SimDuration, SimTime},
-};
+use crate::{action::Command, base::SimTime};
 
 use super::{
     ClockState, CommandSource, CompareWith, EventLine, LaboratoryRequest, Notification, Snapshot, Speed,
@@ -41,15 +38,12 @@ use super::{
     events::events_since,
     quiescence,
     saved::check_texts,
-    script::{DEFAULT_LIMIT, RunTarget, StepResult},
+    script::{CHECK_INTERVAL, DEFAULT_LIMIT, RunTarget, StepResult},
 };
 use state::{RunUntil, ScriptAdvance};
 
 /// A message for the user, if the screen does not show the result itself; or the reason of a failure.
 pub type RequestResult = Result<Option<StatusMessage>, StatusMessage>;
-
-/// Without a clock, the run advances by this much time between two checks of its target.
-const CHECK_INTERVAL: SimDuration = SimDuration::secs(1);
 
 impl Laboratory {
     /// Performs a request at the present instant. If the answer needs time, [`Self::run_deadline`] says so.
@@ -155,11 +149,6 @@ impl Laboratory {
     /// The events after a step, newest first.
     pub fn events_after(&self, step: u64) -> Arc<[EventLine]> {
         events_since(&self.timeline, step)
-    }
-
-    /// The next step of the script.
-    pub(super) fn next_step(&self) -> usize {
-        self.runner.next()
     }
 
     pub fn take_step_result(&mut self) -> Option<StepResult> {
@@ -277,6 +266,7 @@ impl Laboratory {
             Request::Frame => {}
             Request::Comparison(with) => self.compare_with(with),
             Request::Explain(about) => self.diagnoses.explained = about,
+            Request::TryCures => self.diagnoses.try_cures(&self.timeline, self.clock),
             Request::Load(scenario, seed) => {
                 let first_stale_read = self.first_stale_read;
                 self.load(scenario, LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running });

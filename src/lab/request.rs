@@ -61,6 +61,8 @@ pub enum LaboratoryRequest {
     Switch(usize),
     /// Tries what would help this replica with this key, and explains it in every snapshot; or none.
     Explain(Option<(NodeId, KeyId)>),
+    /// Plays the changes of the present explanation under many seeds.
+    TryCures,
     /// Shows another run beside the line, or none.
     Comparison(Option<CompareWith>),
     /// Publishes a snapshot, for an animation between two events.
@@ -72,6 +74,6 @@ pub enum LaboratoryRequest {
 impl LaboratoryRequest {
     /// False if it changes only the contents of snapshots.
     pub(super) fn changes_the_run(&self) -> bool {
-        !matches!(self, Self::CancelReplay | Self::Frame | Self::Explain(_))
+        !matches!(self, Self::CancelReplay | Self::Frame | Self::Explain(_) | Self::TryCures)
     }
 }

@@ -20,6 +20,9 @@ use super::{
 /// The limit of a `when` or an `until` without its own.
 pub const DEFAULT_LIMIT: SimDuration = ScriptStep::DEFAULT_TIMEOUT;
 
+/// Without a clock, the run advances by this much time between two checks of its target.
+pub(super) const CHECK_INTERVAL: SimDuration = SimDuration::secs(1);
+
 /// A look into the future gives up after this many steps, which take a few hundredths of a second.
 const LOOKAHEAD_STEPS: usize = 20_000;
 
@@ -56,7 +59,7 @@ pub struct StepResult {
     /// The choice with which a `judge` step has answered the last question.
     pub judged: Option<Arc<str>>,
     /// The claims of the step, each with its name.
-    pub verdicts: Vec<(String, Verdict)>,
+    pub verdicts: Vec<(&'static str, Verdict)>,
     /// Why the step could not be performed.
     pub failed: Option<String>,
 }
@@ -369,7 +372,7 @@ fn judged_choice(step: &ScriptStep, timeline: &Timeline) -> Option<Arc<str>> {
 }
 
 /// Judges the expected answer of an operation, and the claim of the step.
-fn verdicts(step: &ScriptStep, timeline: &Timeline) -> Vec<(String, Verdict)> {
+fn verdicts(step: &ScriptStep, timeline: &Timeline) -> Vec<(&'static str, Verdict)> {
     let judge = |condition: &Condition| timeline.judge(condition);
     let mut verdicts = Vec::new();
     if let StepAction::Request { returns: Some(values), .. } = &step.action {
@@ -382,13 +385,13 @@ fn verdicts(step: &ScriptStep, timeline: &Timeline) -> Vec<(String, Verdict)> {
                 Verdict::from_evidence(Some(text), timeline.position())
             }
         };
-        verdicts.push(("the answer".to_owned(), verdict));
+        verdicts.push(("the answer", verdict));
     }
     if let (StepAction::Judge { answer, .. }, Some(judged)) = (&step.action, judged_choice(step, timeline)) {
         let other = (judged != *answer).then(|| format!("the run answers {judged}, expected {answer}"));
-        verdicts.push(("the answer".to_owned(), Verdict::from_evidence(other, timeline.position())));
+        verdicts.push(("the answer", Verdict::from_evidence(other, timeline.position())));
     }
-    verdicts.extend(step.claim.as_ref().map(|claim| ("the claim".to_owned(), judge(claim))));
+    verdicts.extend(step.claim.as_ref().map(|claim| ("the claim", judge(claim))));
     verdicts
 }
 

@@ -16,8 +16,6 @@ mod snapshot;
 mod time;
 mod typing;
 
-pub use copy::shell_quote;
-
 use super::{
     registry::{self, Action, ActionGroup},
     ui::{
@@ -128,7 +126,7 @@ impl Ui {
                 if self.side_panel == SidePanel::Explanation
                     && !snapshot.explanation.preventions.is_empty() =>
             {
-                self.compare(snapshot)
+                self.open_cures(snapshot)
             }
             Explain => self.toggle_explanation(snapshot),
             Inspect => self.toggle_side_panel(SidePanel::Inspector),

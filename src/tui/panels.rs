@@ -1,5 +1,6 @@
 //! The panels around the cluster: header, advice, headline, events, details, overlays, hints.
 
+mod cures;
 mod details;
 mod footer;
 mod header;

@@ -5,6 +5,7 @@ mod budget;
 mod class;
 mod comparison;
 mod course;
+mod cures;
 mod explanations;
 mod first_minutes;
 mod fog;

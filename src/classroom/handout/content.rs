@@ -10,7 +10,7 @@ use crate::{
         outcome,
     },
     scenario::{PredictionChoice, Scenario, StepAction, file::Lesson},
-    tui::shell_quote,
+    terminal::shell::shell_quote,
 };
 
 /// How to open the preset from the command line and in the web page.

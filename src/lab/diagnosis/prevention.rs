@@ -72,7 +72,7 @@ impl ChangedReplay {
         }
         let ops: Vec<_> =
             target.operations.iter().map(|operation| self.own_id(operation.op, target)).collect();
-        let moment = self.moment_of(target);
+        let moment = target.moment_in(&self.replay);
         while *left > 0 {
             *left -= 1;
             if self.replay.run.position().step > MAX_STEPS || !self.record_answers(&ops) {
@@ -102,12 +102,6 @@ impl ChangedReplay {
         Some(
             commands.fold(in_workload, |op, logged| if logged.op <= op { OperationId(op.0 + 1) } else { op }),
         )
-    }
-
-    /// The time of the target in this run: as long after the last command as on the line.
-    fn moment_of(&self, target: &PreventionTarget) -> SimTime {
-        let last = self.replay.repeated().last();
-        last.map_or(target.at.at, |last| last.done.at + target.at.at.since(last.timed.original.at.at))
     }
 
     /// Returns false if the history has forgotten one of the operations too early.

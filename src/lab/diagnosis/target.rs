@@ -8,9 +8,12 @@ use super::{
 };
 use crate::{
     action::{ClientOperation, Command, KeyOperation},
-    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, Seed, SimDuration, WriteId},
+    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId},
     check::{Anomaly, AnomalyKind},
-    lab::{CommandSource, LoggedCommand, Timeline, command_timing::TimedCommand, freshness::find_conflicts},
+    lab::{
+        CommandSource, LoggedCommand, Timeline, command_replay::CommandReplay, command_timing::TimedCommand,
+        freshness::find_conflicts,
+    },
     scenario::Scenario,
     sim::OperationOutcome,
 };
@@ -135,6 +138,12 @@ impl PreventionTarget {
         let logged = LoggedCommand { at, op, command: Command::Submit(read), cause, overlaps: false };
         target.commands.push(TimedCommand::new(timeline, &logged, target.commands.last()));
         Some(target)
+    }
+
+    /// Its time in another run: as long after the last command as on the line.
+    pub(super) fn moment_in(&self, other: &CommandReplay) -> SimTime {
+        let last = other.repeated().last();
+        last.map_or(self.at.at, |last| last.done.at + self.at.at.since(last.timed.original.at.at))
     }
 
     pub(super) fn log(&self) -> impl Iterator<Item = &LoggedCommand> {

@@ -80,6 +80,13 @@ impl ActiveDiagnoses {
         }
     }
 
+    pub(super) fn try_cures(&mut self, timeline: &Timeline, clock: ClockState) {
+        self.advance_subject(timeline, clock);
+        if let Some((.., diagnosis)) = &mut self.subject {
+            diagnosis.try_cures(timeline);
+        }
+    }
+
     /// The commands that make all replicas agree, once they are known.
     pub(super) fn convergence_plan(&self) -> Option<RepairPlan> {
         self.convergence.as_ref()?.1.findings().repair.clone()

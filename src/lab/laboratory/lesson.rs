@@ -293,7 +293,7 @@ impl Laboratory {
         // A failed claim is shown rather than one that holds.
         let failing = result.verdicts.iter().find(|(_, verdict)| !verdict.holds());
         let shown = failing.or(result.verdicts.last());
-        self.script.claim_result = shown.map(|(what, verdict)| (what.clone(), verdict.holds()));
+        self.script.claim_result = shown.map(|(what, verdict)| ((*what).to_owned(), verdict.holds()));
         if let Some(why) = &result.failed {
             self.notify(StatusMessage::StepFailed { step: result.step, why: why.clone() });
         }

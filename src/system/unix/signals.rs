@@ -61,6 +61,14 @@ pub(crate) fn survive_file_size_limit() {
     HANDLER.call_once(|| drop(signal_hook::flag::register(SIGXFSZ, Arc::default())));
 }
 
+/// From now on SIGINT and SIGTERM end the program at once, with 130 and 143. By default process 1 of a container ignores
+/// both.
+pub(crate) fn exit_on_termination() {
+    for signal in [SIGINT, SIGTERM] {
+        drop(signal_hook::flag::register_conditional_shutdown(signal, 128 + signal, Arc::new(true.into())));
+    }
+}
+
 /// Registers the handlers. Once this function returns, no signal meets its default action.
 pub(crate) fn watch_signals(hooks: TerminalHooks) -> io::Result<UnboundedReceiver<SignalEvent>> {
     let (read, write) = UnixStream::pair()?;

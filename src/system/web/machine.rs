@@ -24,6 +24,9 @@ pub(crate) fn write_private(path: &Path, text: &str) -> io::Result<()> {
 /// No signal ends the program here: the write fails by itself.
 pub(crate) fn survive_file_size_limit() {}
 
+/// A page gets no signals.
+pub(crate) fn exit_on_termination() {}
+
 pub(crate) fn can_suspend() -> bool {
     false
 }

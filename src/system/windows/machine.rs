@@ -25,6 +25,9 @@ pub(crate) fn write_private(path: &Path, text: &str) -> io::Result<()> {
 /// No signal ends the program here: the write fails by itself.
 pub(crate) fn survive_file_size_limit() {}
 
+/// Ctrl-C ends the program by itself.
+pub(crate) fn exit_on_termination() {}
+
 /// Connections are no files on Windows, so it has no such limit.
 pub(crate) fn raise_file_limit(wanted: u64) -> u64 {
     wanted

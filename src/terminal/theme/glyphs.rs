@@ -60,6 +60,8 @@ pub struct Glyphs {
     /// Between words.
     pub dot: &'static str,
     pub ellipsis: &'static str,
+    /// Before the margin of a figure; one column wide.
+    pub plus_minus: &'static str,
     /// Eight heights of a bar chart.
     pub levels: [&'static str; 8],
     /// Intervals of time, light and heavy: start, middle, end, and an interval of a single cell.
@@ -85,6 +87,7 @@ pub static UNICODE: Glyphs = Glyphs {
     check_marks: ("✓", "✗"),
     dot: "·",
     ellipsis: "…",
+    plus_minus: "±",
     levels: ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"],
     bars: [["├", "─", "┤", "│"], ["╠", "═", "╣", "║"]],
     frame: border::ROUNDED,
@@ -107,6 +110,7 @@ pub static ASCII: Glyphs = Glyphs {
     check_marks: ("+", "x"),
     dot: ".",
     ellipsis: "~",
+    plus_minus: "~",
     levels: ["_", ".", "-", ":", "=", "+", "*", "#"],
     bars: [["[", "-", "]", "|"], ["[", "=", "]", "#"]],
     frame: border_set("+", "|", "-"),

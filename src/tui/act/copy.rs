@@ -4,6 +4,7 @@ use crate::{
     lab::{CommandSource, RunLink, Snapshot},
     sentences::Refusal,
     system::IS_WEB_PAGE,
+    terminal::shell::shell_quote,
     tui::{
         ui::{ActionResult, Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui},
         views::definition,
@@ -56,27 +57,4 @@ impl Ui {
 fn selected_line(list: &FilterList) -> Option<(String, String)> {
     let entry = *list.filtered().get(list.selected)?;
     Some(("the chosen line".into(), format!("{}  {}", entry.label, entry.text).trim().to_owned()))
-}
-
-/// Quotes a file name where a shell, or an option parser, would not take it for one name.
-pub fn shell_quote(word: &str) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./+:@%,=".contains(c);
-    if !word.is_empty() && !word.starts_with('-') && word.chars().all(is_plain) {
-        return word.to_owned();
-    }
-    let prefix = if word.starts_with('-') { "./" } else { "" };
-    format!("'{prefix}{}'", word.replace('\'', r"'\''"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_shell_takes_every_name_for_one_word() {
-        assert_eq!(shell_quote("favorite-color"), "favorite-color");
-        assert_eq!(shell_quote("my presets/a b.yaml"), "'my presets/a b.yaml'");
-        assert_eq!(shell_quote("it's"), r"'it'\''s'");
-        assert_eq!(shell_quote("--x.yaml"), "'./--x.yaml'");
-    }
 }

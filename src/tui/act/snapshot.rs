@@ -15,6 +15,7 @@ impl Ui {
         self.apply_verdict();
         self.refilter(snapshot);
         self.refresh_lists(snapshot);
+        self.refresh_cures(snapshot);
         self.follow_question(snapshot);
         self.update_class(snapshot);
     }

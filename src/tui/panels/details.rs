@@ -329,7 +329,7 @@ pub(crate) fn draw_details_panel(
     let title = if explains { "why?" } else { "inspector" };
     let title = format!("{title} {}", snapshot.replica_name(ui.selection.replica));
     let compares = explains && !snapshot.explanation.preventions.is_empty();
-    let keys = if compares { "Enter: see it prevented, Esc closes" } else { "Esc closes" };
+    let keys = if compares { "Enter: cures and prices, Esc closes" } else { "Esc closes" };
     paint.rule(rule, &ui.title_with_keys(&title, keys));
     draw_details(paint, below, ui, snapshot);
 }
@@ -355,7 +355,7 @@ pub(crate) fn detail_lines(
     let mut lines: Vec<(String, ColourRole)> =
         lines.map(|(index, text)| (text.clone(), role(index))).collect();
     if !snapshot.explanation.preventions.is_empty() {
-        lines.push(("Enter: see both runs".into(), ColourRole::Advice));
+        lines.push(("Enter: what each cure costs, and both runs".into(), ColourRole::Advice));
     }
     paint.bullet_lines(width, &lines)
 }

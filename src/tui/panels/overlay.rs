@@ -8,7 +8,7 @@ use crate::{
     tui::ui::{FilterList, ListChoice, ListEntry, ListKind, Overlay, Prompt, StatusLine, Ui},
 };
 
-use super::footer::status_text;
+use super::{cures::draw_cures, footer::status_text};
 
 /// Labels are cut to the minimum, or to more columns if two of them would look the same.
 const MIN_LABEL_WIDTH: usize = 14;
@@ -25,9 +25,12 @@ pub(crate) fn draw_overlay(
         // The question panel has its own place below the picture.
         Overlay::None | Overlay::Question => None,
         Overlay::Help(help) => draw_list(paint, area, help, "Help: type to search, Enter runs, Esc closes"),
-        Overlay::Choice(kind, choices) => {
-            draw_list(paint, area, choices, &list_title(paint, *kind, ui, snapshot))
-        }
+        Overlay::Choice(kind, choices) => match &snapshot.explanation.cures {
+            Some(ranking) if *kind == ListKind::Cures => {
+                draw_cures(paint, area, (choices, ranking), snapshot)
+            }
+            _ => draw_list(paint, area, choices, &list_title(paint, *kind, ui, snapshot)),
+        },
         Overlay::Prompt(prompt) => draw_prompt(paint, area, ui.status.line.as_ref(), prompt),
     }
 }
@@ -54,6 +57,7 @@ fn list_title(paint: &Painter<'_>, kind: ListKind, ui: &Ui, snapshot: &Snapshot)
         ListKind::MessageFault => "What becomes of the message?",
         ListKind::PartitionSides => "A partition: Enter moves a replica, or begins it",
         ListKind::Compare => "Side by side, on one clock: Enter chooses",
+        ListKind::Cures => "Cures, no prices yet: Enter shows one beside this run",
         ListKind::Copy => "Share this run: Enter copies",
         ListKind::Palette => "Everything, by name: type, Enter",
         ListKind::Session => {

@@ -106,7 +106,7 @@ actions! {
     PreviousKey "previous-key" Move Hidden "previous key", Main: key('A') =>
         "Show the previous key of the data.",
     Inspect "inspect" Move Aside "explain", Main History: Key(Enter) =>
-        "Inspect what is selected, show what is explained (`e`) beside a run in which it is prevented, explain the chosen operation, type a value for the chosen knob, light up causal past and future in the space-time view, or copy the admin code in the join view.",
+        "Inspect what is selected, list the cures of what is explained (`e`) with their prices, explain the chosen operation, type a value for the chosen knob, light up causal past and future in the space-time view, or copy the admin code in the join view.",
     NextEvidence "next-evidence" Move Shown "evidence", History: key('n') =>
         "Go to the next operation that shows the violation (of a history from elsewhere).",
     PreviousEvidence "previous-evidence" Move Hidden "last evidence", History: key('N') =>

@@ -34,6 +34,8 @@ pub(crate) enum ListKind {
     PartitionSides,
     Palette,
     Compare,
+    /// The changes of an explanation, with their prices.
+    Cures,
     /// The command line or the link of the run.
     Copy,
 }

@@ -244,6 +244,23 @@ impl Ui {
         }
     }
 
+    /// Lists the changes of the explanation, and asks for their prices.
+    pub(crate) fn open_cures(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        self.overlay = Overlay::list(ListKind::Cures, cure_entries(snapshot));
+        vec![Effect::Request(LaboratoryRequest::TryCures)]
+    }
+
+    /// More seeds may change the order. A selection that the user has moved stays with its cure.
+    pub(crate) fn refresh_cures(&mut self, snapshot: &Snapshot) {
+        let Some(list) = self.overlay.list_of(ListKind::Cures) else { return };
+        let first = list.filtered().iter().position(|entry| !entry.is_heading());
+        let chosen = list.selected_choice().filter(|_| first != Some(list.selected));
+        list.entries = cure_entries(snapshot);
+        list.selected =
+            list.filtered().iter().position(|entry| Some(&entry.choice) == chosen.as_ref()).unwrap_or(0);
+        list.move_selection(0);
+    }
+
     pub(crate) fn end_comparison(&mut self) -> Vec<Effect> {
         self.view = View::Cluster;
         self.views.compare = None;
@@ -274,6 +291,19 @@ fn candidate(candidate: ComparisonCandidate, label: &str, text: String) -> ListE
 fn change_entry(change: PresetChange) -> ListEntry {
     let text = change.description.clone();
     candidate(ComparisonCandidate::Change(change), "with", text)
+}
+
+/// Until their prices are known: the changes that prevent the anomaly of this run.
+fn cure_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
+    let Some(ranking) = &snapshot.explanation.cures else {
+        return snapshot.explanation.preventions.iter().cloned().map(change_entry).collect();
+    };
+    let mut entries = Vec::new();
+    for group in ranking.cures.chunk_by(|a, b| a.effect == b.effect) {
+        entries.push(ListEntry::heading(group[0].effect.heading()));
+        entries.extend(group.iter().map(|cure| change_entry(cure.change.clone())));
+    }
+    entries
 }
 
 /// Every abandoned branch.

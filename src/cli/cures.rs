@@ -1,0 +1,80 @@
+//! `laggard cures`: a table of changes with their gains and prices, then the settings to paste.
+
+use std::{fmt::Write as _, sync::Arc};
+
+use super::{
+    figure_tables::{NamedRow, paragraph, runs_text, table_text},
+    given::{apply_changes, load},
+    output::{CliResult, ConsoleOutput},
+    sweep::{NOT_IN_A_PAGE, play_all},
+    sweep_args::CuresArgs,
+};
+use crate::{
+    scenario::{PresetChange, Scenario},
+    statistics::{CureRanking, PooledFigures, cure_candidates, own_settings},
+    sweep::{ShardIndex, SweepPlan, SweepVariant, VariantSettings},
+    system::IS_WEB_PAGE,
+    terminal::shell::{set_options, shell_quote},
+};
+
+pub(super) fn cures(args: &CuresArgs, out: &mut ConsoleOutput) -> CliResult {
+    if IS_WEB_PAGE {
+        return Err(NOT_IN_A_PAGE.into());
+    }
+    let scenario = apply_changes(load(&args.preset, out)?, &args.set)?;
+    if scenario.script.is_empty() && scenario.workload.is_none() {
+        return Err(format!(
+            "error: nobody reads or writes in this preset\nhelp: give it a script, or random clients: laggard cures {} --set 'workload={{}}'",
+            shell_quote(&args.preset)
+        ));
+    }
+    // A preset refuses a change that its script contradicts. Another change may be in force already.
+    let contents = |it: &Scenario| format!("{:?}", (&it.settings, &it.replicas, &it.clients, &it.script));
+    let accepted = |change: PresetChange| {
+        let changed = apply_changes(Arc::clone(&scenario), &change.set).ok()?;
+        (contents(&changed) != contents(&scenario)).then_some((changed, change))
+    };
+    let (changed, changes): (Vec<_>, Vec<_>) =
+        cure_candidates(&scenario).into_iter().filter_map(accepted).unzip();
+    let variant = |scenario| SweepVariant { settings: VariantSettings::default(), scenario };
+    let variants: Vec<_> = std::iter::once(Arc::clone(&scenario)).chain(changed).map(variant).collect();
+    let mut pooled = vec![PooledFigures::default(); variants.len()];
+    let plan = SweepPlan { variants, seeds: args.seeds, shard: ShardIndex::WHOLE };
+    play_all(&plan, args.threads, |row| pooled[row.variant].add(row.seed, &row.figures));
+    let played = changes.into_iter().zip(pooled[1..].iter().map(PooledFigures::estimates));
+    let ranking = CureRanking::new(pooled[0].runs(), pooled[0].estimates(), played);
+    out.print(&paragraph(&format!(
+        "{}  ({})",
+        scenario.title,
+        runs_text(ranking.runs, pooled.len(), args.seeds)
+    )));
+    out.print(&format!("\n{}{}", table_text("", &named_rows(&ranking)), settings_text(&ranking, &scenario)));
+    Ok(0)
+}
+
+fn named_rows(ranking: &CureRanking) -> Vec<NamedRow<'_>> {
+    let mut rows = vec![NamedRow { group: None, name: "as it is".into(), figures: &ranking.as_it_is }];
+    for group in ranking.cures.chunk_by(|a, b| a.effect == b.effect) {
+        for (index, cure) in group.iter().enumerate() {
+            let name = format!("{}. {}", rows.len(), cure.change.description);
+            rows.push(NamedRow {
+                group: (index == 0).then(|| cure.effect.heading()),
+                name,
+                figures: &cure.figures,
+            });
+        }
+    }
+    rows
+}
+
+fn settings_text(ranking: &CureRanking, scenario: &Scenario) -> String {
+    if ranking.cures.is_empty() {
+        return "\nNo cure is known that this preset does not use already.\n".into();
+    }
+    let mut text = String::from("\nTo paste:\n");
+    for (number, cure) in (1..).zip(&ranking.cures) {
+        let _ = writeln!(text, "{number}. {}", set_options(&cure.change.set));
+        text.extend(own_settings(scenario, &cure.change).map(|settings| format!("   {settings}\n")));
+    }
+    text
+}

@@ -1,0 +1,89 @@
+//! Prints tables of figures with the names of their rows.
+
+use std::{
+    fmt::Write as _,
+    io::{self, IsTerminal as _},
+};
+
+use unicode_width::UnicodeWidthStr as _;
+
+use crate::{
+    check::pluralize,
+    scenario::units::group_digits,
+    statistics::{FigureEstimates, FigureTable},
+    sweep::SeedRange,
+    system::terminal_size,
+    terminal::paint::{cells, wrap},
+};
+
+/// Names wrap down to this width before the figures lose detail.
+const MIN_NAME_WIDTH: usize = 29;
+/// The width of text in a pipe or a file. No figure loses detail there.
+const PIPE_WIDTH: usize = 132;
+
+/// A row of figures with its name, below an optional line that begins a group.
+#[derive(Debug)]
+pub(super) struct NamedRow<'a> {
+    pub(super) group: Option<&'a str>,
+    pub(super) name: String,
+    pub(super) figures: &'a FigureEstimates,
+}
+
+fn terminal_width() -> Option<usize> {
+    let size = io::stdout().is_terminal().then(terminal_size)?.ok()?;
+    Some(usize::from(size.0)).filter(|width| *width > 0)
+}
+
+pub(super) fn output_width() -> usize {
+    terminal_width().unwrap_or(PIPE_WIDTH)
+}
+
+/// `1,000 runs each, seeds 1..1000`.
+pub(super) fn runs_text(runs: u64, rows: usize, seeds: SeedRange) -> String {
+    let runs = if runs > 1 { format!("{} runs", group_digits(runs)) } else { pluralize(runs, "run") };
+    format!("{runs}{}, seeds {seeds}", if rows > 1 { " each" } else { "" })
+}
+
+/// Lines of at most the width of the output, except for longer words.
+pub(super) fn paragraph(text: &str) -> String {
+    wrap(text, cells(output_width())).join("\n") + "\n"
+}
+
+/// The table and its notes. `corner` stands above the names.
+pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
+    let widest = rows.iter().map(|row| row.name.width()).chain([corner.width()]).max().unwrap_or(0);
+    let least = widest.min(MIN_NAME_WIDTH);
+    let room = terminal_width().map_or(usize::MAX, |width| width.saturating_sub(least));
+    let table = FigureTable::new(&rows.iter().map(|row| row.figures).collect::<Vec<_>>(), room);
+    let width = output_width().saturating_sub(table.width()).clamp(least, widest);
+    let mut text = String::new();
+    write_row(&mut text, "", &table.heading[0], width);
+    write_row(&mut text, corner, &table.heading[1], width);
+    for (row, figures) in rows.iter().zip(&table.rows) {
+        text.extend(row.group.map(|group| format!("\n{group}:\n")));
+        write_row(&mut text, &row.name, figures, width);
+    }
+    let intervals = table.rows.iter().any(|row| row.contains('±')).then(|| "± is the 95 % interval.".into());
+    let notes: Vec<String> = table.notes.iter().cloned().chain(table.legend()).chain(intervals).collect();
+    if notes.is_empty() { text } else { text + "\n" + &paragraph(&notes.join(" ")) }
+}
+
+/// The figures stand beside the first line of the name. A word that is too long pushes them to the next line.
+fn write_row(text: &mut String, name: &str, figures: &str, width: usize) {
+    let mut lines = vec![name.to_owned()];
+    if name.width() > width {
+        let first = wrap(name, cells(width)).into_iter().next().unwrap_or_default();
+        let rest: Vec<&str> = name.split_whitespace().skip(first.split(' ').count()).collect();
+        let indented = wrap(&rest.join(" "), cells(width.saturating_sub(3)))
+            .into_iter()
+            .map(|line| format!("   {line}"));
+        lines = std::iter::once(first).chain(indented).collect();
+    }
+    let beside = lines.iter().position(|line| line.width() <= width).unwrap_or(lines.len());
+    lines.resize(lines.len().max(beside + 1), String::new());
+    for (index, line) in lines.iter().enumerate() {
+        let gap = " ".repeat(width.saturating_sub(line.width()));
+        let whole = format!("{line}{gap}{}", if index == beside { figures } else { "" });
+        let _ = writeln!(text, "{}", whole.trim_end());
+    }
+}

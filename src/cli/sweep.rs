@@ -1,0 +1,307 @@
+//! `laggard sweep`, `merge` and `run --seeds`.
+
+use std::{
+    convert::Infallible,
+    io::{self, IsTerminal as _},
+    num::NonZeroUsize,
+    path::Path,
+    sync::Arc,
+    thread,
+};
+
+use super::{
+    figure_tables::{NamedRow, output_width, paragraph, runs_text, table_text},
+    given::{apply_changes, load},
+    output::{CliResult, ConsoleOutput, file_error},
+    progress::ProgressLine,
+    sweep_args::{MergeArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
+    why::ExplanationFormat,
+};
+use crate::{
+    scenario::{Scenario, units::group_digits},
+    statistics::{BarPlot, FigureEstimates, PooledFigures, RunCount},
+    sweep::{
+        MergeError, RowFormat, SeedRange, ShardIndex, ShardName, ShardSet, ShardWriter, SweepAxis, SweepPlan,
+        SweepRow, SweepVariant, VariantSettings,
+    },
+    system::{IS_WEB_PAGE, exit_on_termination, survive_file_size_limit},
+};
+
+/// A second try may help.
+const EXIT_INCOMPLETE: u8 = 1;
+const MAX_THREADS: NonZeroUsize = NonZeroUsize::new(1_024).expect("not zero");
+
+pub(super) const NOT_IN_A_PAGE: &str =
+    "error: a web page cannot play many runs; the program in a terminal can";
+
+/// Prints rows as they come, or adds them up for a table or a plot.
+#[derive(Debug)]
+struct SweepPrinter {
+    args: SweepOutputArgs,
+    /// `None`: the rows are added up.
+    row_format: Option<RowFormat>,
+    variants: Vec<(VariantSettings, PooledFigures)>,
+    line: String,
+}
+
+impl SweepPrinter {
+    fn new(
+        args: SweepOutputArgs,
+        variants: impl Iterator<Item = VariantSettings>,
+        out: &mut ConsoleOutput,
+    ) -> Self {
+        let variants: Vec<_> = variants.map(|settings| (settings, PooledFigures::default())).collect();
+        let row_format = match args.format {
+            Some(SweepFormatArg::Csv) => Some(RowFormat::Csv),
+            Some(SweepFormatArg::Jsonl) => Some(RowFormat::JsonLines),
+            Some(SweepFormatArg::Table | SweepFormatArg::Svg) | None => None,
+        };
+        if let Some(format) = row_format {
+            out.print(&format.header(&variants[0].0));
+        }
+        Self { args, row_format, variants, line: String::new() }
+    }
+
+    fn add(&mut self, row: &SweepRow, out: &mut ConsoleOutput) {
+        let (settings, pooled) = &mut self.variants[row.variant];
+        if let Some(format) = self.row_format {
+            self.line.clear();
+            format.write(&mut self.line, row, settings);
+            out.print(&self.line);
+        } else {
+            pooled.add(row.seed, &row.figures);
+        }
+    }
+
+    fn finish(self, seeds: SeedRange, out: &mut ConsoleOutput) {
+        if self.row_format.is_some() {
+            return;
+        }
+        let (first, runs) = (&self.variants[0].0, self.variants[0].1.runs());
+        let paths: Vec<&str> = first.0.iter().map(|(path, _)| path.as_str()).collect();
+        let name = |settings: &VariantSettings| {
+            let values: Vec<&str> = settings.0.iter().map(|(_, value)| value.as_str()).collect();
+            if values.is_empty() { "as it is".into() } else { values.join(", ") }
+        };
+        let rows: Vec<(String, FigureEstimates)> =
+            self.variants.iter().map(|(settings, pooled)| (name(settings), pooled.estimates())).collect();
+        let (plot, runs) = (BarPlot::new(&rows, self.args.plot), runs_text(runs, rows.len(), seeds));
+        if self.args.format == Some(SweepFormatArg::Svg) {
+            let subject = if paths.is_empty() { runs } else { format!("by {}; {runs}", paths.join(", ")) };
+            return out.print(&plot.svg(&subject));
+        }
+        let named = rows.iter().map(|(name, figures)| NamedRow { group: None, name: name.clone(), figures });
+        out.print(&format!("{runs}\n\n{}", table_text(&paths.join(", "), &named.collect::<Vec<_>>())));
+        if rows.len() > 1 || self.args.plot.is_some() {
+            out.print(&format!("\n{}", plot.text(output_width())));
+        }
+    }
+}
+
+/// Plays all runs of a plan, with a line of progress.
+pub(super) fn play_all(plan: &SweepPlan, threads: Option<NonZeroUsize>, mut consume: impl FnMut(&SweepRow)) {
+    let mut progress = ProgressLine::new(0, plan.runs());
+    let Ok(()) = plan.play::<Infallible>(0, thread_count(threads), |rows| {
+        rows.iter().for_each(&mut consume);
+        progress.advance(rows.len());
+        Ok(())
+    });
+}
+
+fn thread_count(wanted: Option<NonZeroUsize>) -> NonZeroUsize {
+    wanted.or_else(|| thread::available_parallelism().ok()).unwrap_or(NonZeroUsize::MIN).min(MAX_THREADS)
+}
+
+/// Plays all runs of a plan, and prints each as a whole line at once. The rows themselves show the progress on a terminal.
+fn print_rows(
+    plan: &SweepPlan,
+    threads: Option<NonZeroUsize>,
+    out: &mut ConsoleOutput,
+    mut print: impl FnMut(&SweepRow, &mut ConsoleOutput),
+) {
+    let mut progress = (!io::stdout().is_terminal()).then(|| ProgressLine::new(0, plan.runs()));
+    let Ok(()) = plan.play::<Infallible>(0, thread_count(threads), |rows| {
+        for row in rows {
+            print(row, out);
+        }
+        out.flush();
+        if let Some(progress) = &mut progress {
+            progress.advance(rows.len());
+        }
+        Ok(())
+    });
+}
+
+/// `laggard sweep`.
+pub(super) fn sweep(args: &SweepArgs, out: &mut ConsoleOutput) -> CliResult {
+    if IS_WEB_PAGE {
+        return Err(NOT_IN_A_PAGE.into());
+    }
+    exit_on_termination();
+    let mut output = args.output;
+    if args.shard.is_some() && args.out.is_some() && (output.format.is_some() || output.plot.is_some()) {
+        return Err(
+            "error: a shard with --out prints nothing\nhelp: give --format and --plot to `laggard merge`"
+                .into(),
+        );
+    }
+    let scenario = apply_changes(load(&args.runs.preset, out)?, &args.runs.set)?;
+    let (seeds, shard) = (args.runs.seeds, args.shard.unwrap_or(ShardIndex::WHOLE));
+    let plan = SweepPlan { variants: variants(&scenario, &args.over)?, seeds, shard };
+    if args.over.iter().any(|axis| axis.path == "system") {
+        out.error("note: each system has its own defaults; the preset's `replication` counts only where the protocol is the same");
+    }
+    if let Some(folder) = &args.out {
+        let file = folder.join(ShardName::of(&plan).to_string());
+        if let Err(error) = write_shard(&plan, &file, args.runs.threads, out) {
+            out.error(&format!("{}\nhelp: the same command goes on where it was", file_error(&file, &error)));
+            return Ok(EXIT_INCOMPLETE);
+        }
+        return if args.shard.is_some() {
+            Ok(0)
+        } else {
+            merge(&MergeArgs { paths: vec![file], output }, out)
+        };
+    }
+    output.format = output.format.or(args.shard.map(|_| SweepFormatArg::Jsonl));
+    let mut printer = SweepPrinter::new(output, plan.variants.iter().map(|it| it.settings.clone()), out);
+    if printer.row_format.is_some() {
+        print_rows(&plan, args.runs.threads, out, |row, out| printer.add(row, out));
+    } else {
+        play_all(&plan, args.runs.threads, |row| printer.add(row, out));
+    }
+    printer.finish(seeds, out);
+    Ok(0)
+}
+
+/// Every combination of values; the last axis changes fastest.
+fn variants(scenario: &Arc<Scenario>, axes: &[SweepAxis]) -> CliResult<Vec<SweepVariant>> {
+    let mut all = vec![VariantSettings::default()];
+    for (index, SweepAxis { path, values }) in axes.iter().enumerate() {
+        if axes[..index].iter().any(|earlier| earlier.path == *path) {
+            return Err(format!(
+                "error: --over {path} stands twice\nhelp: list all its values in one --over"
+            ));
+        } else if all.len() * values.len() > SweepPlan::MAX_VARIANTS {
+            let limit = group_digits(SweepPlan::MAX_VARIANTS);
+            return Err(format!(
+                "error: --over gives more than {limit} combinations\nhelp: split it into several sweeps"
+            ));
+        }
+        let with = |known: &VariantSettings, value: &String| {
+            VariantSettings([&known.0[..], &[(path.clone(), value.clone())]].concat())
+        };
+        all = all.iter().flat_map(|known| values.iter().map(|value| with(known, value))).collect();
+    }
+    let variant = |settings: VariantSettings| {
+        let changed = apply_changes(Arc::clone(scenario), &settings.changes());
+        Ok(SweepVariant { scenario: changed.map_err(|why| why.replacen("--set", "--over", 1))?, settings })
+    };
+    all.into_iter().map(variant).collect()
+}
+
+fn write_shard(
+    plan: &SweepPlan,
+    file: &Path,
+    threads: Option<NonZeroUsize>,
+    out: &mut ConsoleOutput,
+) -> io::Result<()> {
+    survive_file_size_limit();
+    let (name, runs) = (file.display(), group_digits(plan.runs()));
+    let Some(mut writer) = ShardWriter::begin(plan, file)? else {
+        out.error(&format!("complete already: {name}"));
+        return Ok(());
+    };
+    if writer.resumed > 0 {
+        out.error(&format!("goes on after {} of {runs} runs", group_digits(writer.resumed)));
+    }
+    let mut progress = ProgressLine::new(writer.resumed, plan.runs());
+    plan.play(writer.resumed, thread_count(threads), |rows| {
+        progress.advance(rows.len());
+        writer.append(rows)
+    })?;
+    drop(progress);
+    writer.finish()?;
+    out.error(&format!("complete: {name}"));
+    Ok(())
+}
+
+/// `laggard merge`.
+pub(super) fn merge(args: &MergeArgs, out: &mut ConsoleOutput) -> CliResult {
+    if IS_WEB_PAGE {
+        return Err(NOT_IN_A_PAGE.into());
+    }
+    let merged = ShardSet::find(&args.paths).and_then(|shards| {
+        let (mut printer, seeds) =
+            (SweepPrinter::new(args.output, shards.variants.iter().cloned(), out), shards.seeds);
+        shards.read(|row| printer.add(row, out))?;
+        printer.finish(seeds, out);
+        Ok(0)
+    });
+    match merged {
+        Err(error @ (MergeError::Missing { .. } | MergeError::Empty)) => {
+            out.error(&format!("error: {error}"));
+            Ok(EXIT_INCOMPLETE)
+        }
+        other => other.map_err(|error| format!("error: {error}")),
+    }
+}
+
+/// `laggard run --seeds`. The exit status is the worst of the runs.
+pub(super) fn run_seeds(
+    scenario: Arc<Scenario>,
+    seeds: SeedRange,
+    format: ExplanationFormat,
+    out: &mut ConsoleOutput,
+) -> CliResult {
+    if IS_WEB_PAGE {
+        return Err(NOT_IN_A_PAGE.into());
+    }
+    let (title, settings, mut pooled) =
+        (scenario.title.clone(), VariantSettings::default(), PooledFigures::default());
+    let has_claims = !scenario.expect.is_empty() || scenario.script.iter().any(|step| step.claim.is_some());
+    let variants = vec![SweepVariant { settings: settings.clone(), scenario }];
+    let plan = SweepPlan { variants, seeds, shard: ShardIndex::WHOLE };
+    if matches!(format, ExplanationFormat::Json) {
+        print_rows(&plan, None, out, |row, out| {
+            let mut line = String::new();
+            RowFormat::JsonLines.write(&mut line, row, &settings);
+            out.print(&line);
+            pooled.add(row.seed, &row.figures);
+        });
+    } else {
+        play_all(&plan, None, |row| pooled.add(row.seed, &row.figures));
+        let row = NamedRow { group: None, name: String::new(), figures: &pooled.estimates() };
+        out.print(&paragraph(&format!("{title}  ({})", runs_text(pooled.runs(), 1, seeds))));
+        out.print(&format!("\n{}\n{}", table_text("", &[row]), findings_text(&pooled)));
+        let is_judged =
+            [RunCount::FailedExpectations, RunCount::UnknownExpectations].map(|it| pooled.affected(it));
+        if has_claims && is_judged == [None, None] {
+            out.print("All claims and expectations hold in every run.\n");
+        }
+    }
+    let codes = [(RunCount::FailedExpectations, 1), (RunCount::UnknownExpectations, 3)];
+    Ok(codes.into_iter().find(|(count, _)| pooled.affected(*count).is_some()).map_or(0, |(_, code)| code))
+}
+
+/// In how many runs each thing goes wrong, and the first of them.
+fn findings_text(pooled: &PooledFigures) -> String {
+    let findings = [
+        (RunCount::StaleReads, "A read is stale"),
+        (RunCount::BrokenGuarantees, "A session guarantee breaks"),
+        (RunCount::LostWrites, "A write is lost"),
+        (RunCount::StrandedWrites, "A write is stranded"),
+        (RunCount::SplitBrain, "Two primaries take writes"),
+        (RunCount::Diverged, "Replicas differ at the end"),
+        (RunCount::Refused, "An operation is refused"),
+        (RunCount::TimedOut, "An operation times out"),
+        (RunCount::UnknownExpectations, "A verdict is unknown"),
+        (RunCount::FailedExpectations, "A claim, expectation or step FAILS"),
+    ];
+    let line = |(count, what): (RunCount, &str)| {
+        let affected = pooled.affected(count)?;
+        let [runs, all] = [affected.runs, pooled.runs()].map(group_digits);
+        Some(format!("{what} in {runs} of {all} runs, first with --seed {}.\n", affected.first.0))
+    };
+    findings.into_iter().filter_map(line).collect()
+}

@@ -1,0 +1,97 @@
+//! The arguments of `laggard cures`, `sweep` and `merge`.
+
+use std::{num::NonZeroUsize, path::PathBuf};
+
+use clap::{
+    ValueEnum,
+    builder::{PossibleValuesParser, TypedValueParser},
+};
+
+use crate::{
+    statistics::Figure,
+    sweep::{SeedRange, ShardIndex, SweepAxis},
+};
+
+pub(super) const CURES_HELP: &str = "\
+`laggard run PRESET --set … --seeds 1..1000` gives the figures of one line again. docs/many-runs.md defines them.
+
+Exit status: 0 the table is printed, 2 input refused.";
+
+pub(super) const SWEEP_HELP: &str = "\
+laggard sweep quorum --over levels=one,quorum,all --over network.loss=0%,5%
+laggard sweep my.yaml --over system=postgres,redis,cassandra
+laggard sweep quorum --seeds 1..100000 --shard 3/100 --out results; laggard merge results
+
+The same command gives the same bytes on any number of threads. docs/many-runs.md has the columns, and job files for Slurm,
+Kubernetes, GNU parallel, Dask and Ray.
+
+Exit status: 0 complete, also if expectations fail; 1 a second try may help; 2 input refused; 130 and 143 ended by a signal.";
+
+/// A preset and its seeds.
+#[derive(Debug, clap::Args)]
+pub(super) struct CuresArgs {
+    /// A built-in name, a YAML file, or - for standard input
+    pub(super) preset: String,
+    /// Change the preset first, as for `run`; as often as wanted
+    #[arg(long, value_name = "PATH=VALUE")]
+    pub(super) set: Vec<String>,
+    /// The seeds to play, both ends included
+    #[arg(long, value_name = "FIRST..LAST", default_value = "1..1000")]
+    pub(super) seeds: SeedRange,
+    /// How many runs are played at once [default: the number of cores]
+    #[arg(long, value_name = "N")]
+    pub(super) threads: Option<NonZeroUsize>,
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct SweepArgs {
+    #[command(flatten)]
+    pub(super) runs: CuresArgs,
+    /// A setting as for --set, and its values; several times: every combination
+    #[arg(long, value_name = "PATH=A,B,C")]
+    pub(super) over: Vec<SweepAxis>,
+    /// Play only the seeds that leave I when divided by N; I may count from 0 or from 1
+    #[arg(long, value_name = "I/N")]
+    pub(super) shard: Option<ShardIndex>,
+    /// Keep the runs in this folder: after a kill, the same command goes on where it was
+    #[arg(long, value_name = "FOLDER")]
+    pub(super) out: Option<PathBuf>,
+    #[command(flatten)]
+    pub(super) output: SweepOutputArgs,
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct MergeArgs {
+    /// The folder of `sweep --out`, or files of it
+    #[arg(required = true, value_name = "FOLDER")]
+    pub(super) paths: Vec<PathBuf>,
+    #[command(flatten)]
+    pub(super) output: SweepOutputArgs,
+}
+
+#[derive(Debug, Clone, Copy, Default, clap::Args)]
+pub(super) struct SweepOutputArgs {
+    /// What to print [default: table; for a shard: jsonl, or nothing with --out]
+    #[arg(long, value_enum)]
+    pub(super) format: Option<SweepFormatArg>,
+    /// The figure to plot [default: the first one that differs between the settings]
+    #[arg(long, value_name = "FIGURE", value_parser = figure_parser())]
+    pub(super) plot: Option<Figure>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub(super) enum SweepFormatArg {
+    /// A line for each setting, and a plot
+    Table,
+    /// A line for each run
+    Csv,
+    /// A JSON object for each run
+    Jsonl,
+    /// The plot
+    Svg,
+}
+
+fn figure_parser() -> impl TypedValueParser<Value = Figure> {
+    PossibleValuesParser::new(Figure::all().map(|figure| figure.name))
+        .try_map(|name| Figure::all().find(|figure| figure.name == name).ok_or("not one of them"))
+}

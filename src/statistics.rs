@@ -1,0 +1,21 @@
+//! Floor 5: what many runs add up to. Sums are integers, so the same runs give the same figures on every machine.
+//!
+//! ```text
+//! one run ──► RunFigures ──► PooledFigures ──► FigureEstimates ──► FigureTable, BarPlot, CureRanking
+//!             counts and     the sums of       a value and its
+//!             latencies      16 batches        95 % interval
+//! ```
+
+mod cures;
+mod figure;
+mod plot;
+mod pooled_figures;
+mod run_figures;
+mod table;
+
+pub use cures::{CureEffect, CureRanking, RankedCure, cure_candidates, own_settings};
+pub use figure::{Figure, IntervalEstimate};
+pub use plot::BarPlot;
+pub use pooled_figures::{AffectedRuns, FigureEstimates, PooledFigures};
+pub use run_figures::{LatencyHistogram, LatencyRecorder, RunCount, RunFigures};
+pub use table::FigureTable;

@@ -1,0 +1,153 @@
+//! The changes that are worth a try for a whole preset, and their order once they have been played.
+
+use super::{figure::Figure, pooled_figures::FigureEstimates};
+use crate::{
+    action::{Command, RoutingPolicy, SessionGuarantee},
+    scenario::{ClientSpec, PresetChange, Scenario, StepAction},
+};
+
+/// The figures of a preset as it is, and with each change, the best first.
+#[derive(Debug, Clone, PartialEq)]
+pub struct CureRanking {
+    /// The number of runs behind each line.
+    pub runs: u64,
+    pub as_it_is: FigureEstimates,
+    pub cures: Vec<RankedCure>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct RankedCure {
+    pub change: PresetChange,
+    pub figures: FigureEstimates,
+    pub effect: CureEffect,
+}
+
+/// Compares the numbers of anomalies and of errors in a run. "Fewer" and "more" mean: by more than chance explains.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum CureEffect {
+    /// It has fewer anomalies or errors, no anomaly at all, and not more errors.
+    Cures,
+    FewerAnomalies,
+    FewerAnomaliesMoreErrors,
+    FewerErrors,
+    NoGain,
+}
+
+impl CureEffect {
+    fn of(before: &FigureEstimates, after: &FigureEstimates) -> Self {
+        let has_fewer_anomalies = after.anomalies.is_clearly_below(before.anomalies);
+        let has_fewer_errors = after.errors.is_clearly_below(before.errors);
+        if !has_fewer_anomalies && !has_fewer_errors {
+            Self::NoGain
+        } else if before.errors.is_clearly_below(after.errors) {
+            Self::FewerAnomaliesMoreErrors
+        } else if after.anomalies.value == 0.0 {
+            Self::Cures
+        } else if has_fewer_anomalies {
+            Self::FewerAnomalies
+        } else {
+            Self::FewerErrors
+        }
+    }
+
+    /// The line above the changes with this effect.
+    pub fn heading(self) -> &'static str {
+        match self {
+            Self::Cures => "No anomaly left, the fastest first",
+            Self::FewerAnomalies => "Fewer anomalies",
+            Self::FewerAnomaliesMoreErrors => "Fewer anomalies, but more errors",
+            Self::FewerErrors => "Fewer errors, but no cure for the anomalies",
+            Self::NoGain => "No clear gain",
+        }
+    }
+}
+
+impl CureRanking {
+    pub fn new(
+        runs: u64,
+        as_it_is: FigureEstimates,
+        played: impl Iterator<Item = (PresetChange, FigureEstimates)>,
+    ) -> Self {
+        let rank =
+            |(change, figures)| RankedCure { effect: CureEffect::of(&as_it_is, &figures), change, figures };
+        let mut cures: Vec<RankedCure> = played.map(rank).collect();
+        let harm = |cure: &RankedCure| match cure.effect {
+            CureEffect::Cures => 0.0,
+            _ => cure.figures.anomalies.value + cure.figures.errors.value,
+        };
+        let messages = |cure: &RankedCure| cure.figures.get(Figure::MESSAGES).map_or(0.0, |it| it.value);
+        cures.sort_by(|a, b| {
+            let by_gain = a.effect.cmp(&b.effect).then(harm(a).total_cmp(&harm(b)));
+            let by_time = a.figures.mean_latency.cmp(&b.figures.mean_latency);
+            by_gain.then(by_time).then(messages(a).total_cmp(&messages(b)))
+        });
+        Self { runs, as_it_is, cures }
+    }
+
+    /// The line "as it is", then each cure.
+    pub fn rows(&self) -> Vec<&FigureEstimates> {
+        std::iter::once(&self.as_it_is).chain(self.cures.iter().map(|cure| &cure.figures)).collect()
+    }
+}
+
+/// The changes of the protocol, the clocks and the clients. Under a `system`, only those that it has settings for.
+pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
+    let commands = || {
+        scenario.script.iter().filter_map(|step| match &step.action {
+            StepAction::Do(command) => Some(command),
+            _ => None,
+        })
+    };
+    let mut changes = PresetChange::of_protocol(&scenario.settings, scenario.replicas.len());
+    if scenario.settings.leaderless().is_some() {
+        changes.push(PresetChange::new("levels=one", "reads and writes at ONE"));
+    }
+    let profile = scenario.system.map(|system| system.profile());
+    changes.retain(|change| profile.is_none_or(|profile| profile.has_settings_for(change)));
+    let has_wrong_clock = scenario.replicas.iter().any(|replica| replica.skew != 0 || replica.drift != 0);
+    if has_wrong_clock || commands().any(|command| matches!(command, Command::Skew { .. })) {
+        changes.push(PresetChange::new("clocks=right", "clocks that are right"));
+    }
+    let is_spread = |client: &ClientSpec| {
+        matches!(client.policy.route, RoutingPolicy::RoundRobin | RoutingPolicy::Random)
+    };
+    changes.extend(for_clients(
+        scenario,
+        is_spread,
+        &["route=sticky"],
+        "sticky sessions: one replica for each client",
+    ));
+    // A SQL database has its own cure for that: `wait_for_own_write`.
+    if scenario.settings.sql().is_none() {
+        let guarantees = [SessionGuarantee::ReadYourWrites, SessionGuarantee::MonotonicReads];
+        let lacks_one = |client: &ClientSpec| guarantees.iter().any(|it| !client.policy.promises(*it));
+        let settings = ["guarantees=[read_your_writes, monotonic_reads]", "when_unable=wait"];
+        changes.extend(for_clients(
+            scenario,
+            lacks_one,
+            &settings,
+            "reads wait for what the client has seen (a token)",
+        ));
+    }
+    changes.into_iter().map(|change| change.overriding(commands())).collect()
+}
+
+/// The same settings for each client that `needs` them; `None` if no client does.
+fn for_clients(
+    scenario: &Scenario,
+    needs: impl Fn(&ClientSpec) -> bool,
+    settings: &[&str],
+    description: &str,
+) -> Option<PresetChange> {
+    let clients = scenario.clients.iter().filter(|client| needs(client));
+    let paths = clients.flat_map(|client| settings.iter().map(|it| format!("clients.{}.{it}", client.name)));
+    let set: Vec<String> = paths.collect();
+    (!set.is_empty()).then(|| PresetChange { set, description: description.into() })
+}
+
+/// `Redis: min-replicas-to-write 1`; `None` if the preset names no system, or the change is none of its settings.
+pub fn own_settings(scenario: &Scenario, change: &PresetChange) -> Option<String> {
+    let profile = scenario.system?.profile();
+    let settings: Vec<String> = change.set.iter().filter_map(|set| profile.own_setting(set)).collect();
+    (!settings.is_empty()).then(|| format!("in {}: {}", profile.name, settings.join("; ")))
+}

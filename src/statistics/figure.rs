@@ -1,0 +1,177 @@
+//! The columns of a table over many runs: how each is computed, named and printed.
+
+use super::run_figures::RunCount;
+use crate::{action::OperationKind, base::SimDuration};
+
+/// A value with its 95 % confidence interval. Shares are fractions of 1; times are in nanoseconds.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub struct IntervalEstimate {
+    pub value: f64,
+    pub low: f64,
+    pub high: f64,
+}
+
+/// One column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Figure {
+    /// As `--plot` takes it.
+    pub name: &'static str,
+    /// Two lines above the column.
+    pub heading: [&'static str; 2],
+    pub(super) formula: FigureFormula,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum FigureFormula {
+    /// A count, in percent of the sum of other counts.
+    Share(RunCount, &'static [RunCount]),
+    /// The runs in which a count is not zero, in percent of all runs.
+    ShareOfRuns(RunCount),
+    /// A count, divided by the sum of other counts.
+    Ratio(RunCount, &'static [RunCount]),
+    /// A percentile of the latencies of all successful operations, by nearest rank.
+    Latency(OperationKind, u64),
+}
+
+const OPERATIONS: &[RunCount] = &[RunCount::Reads, RunCount::Writes, RunCount::Refused, RunCount::TimedOut];
+
+const fn figure(name: &'static str, heading: [&'static str; 2], formula: FigureFormula) -> Figure {
+    Figure { name, heading, formula }
+}
+
+impl Figure {
+    /// What goes wrong with data.
+    pub const ANOMALIES: [Self; 6] = {
+        use FigureFormula::{Share, ShareOfRuns};
+        [
+            figure("stale_reads", ["stale", "reads"], Share(RunCount::StaleReads, &[RunCount::Reads])),
+            figure(
+                "broken_guarantees",
+                ["broken", "guarantees"],
+                Share(RunCount::BrokenGuarantees, OPERATIONS),
+            ),
+            figure("lost_writes", ["lost", "writes"], Share(RunCount::LostWrites, &[RunCount::Writes])),
+            figure(
+                "stranded_writes",
+                ["stranded", "writes"],
+                Share(RunCount::StrandedWrites, &[RunCount::Writes]),
+            ),
+            figure("split_brain", ["split", "brain"], ShareOfRuns(RunCount::SplitBrain)),
+            figure("diverged", ["ends", "diverged"], ShareOfRuns(RunCount::Diverged)),
+        ]
+    };
+
+    /// Operations that end with an error.
+    const ERRORS: [Self; 2] = [
+        figure("refused", ["", "refused"], FigureFormula::Share(RunCount::Refused, OPERATIONS)),
+        figure("timed_out", ["timed", "out"], FigureFormula::Share(RunCount::TimedOut, OPERATIONS)),
+    ];
+
+    pub const MESSAGES: Self =
+        figure("messages", ["messages", "per op"], FigureFormula::Ratio(RunCount::Messages, OPERATIONS));
+
+    const LATENCIES: [Self; 4] = [
+        figure("read_median", ["read", "median"], FigureFormula::Latency(OperationKind::Read, 50)),
+        figure("read_p99", ["read", "p99"], FigureFormula::Latency(OperationKind::Read, 99)),
+        figure("write_median", ["write", "median"], FigureFormula::Latency(OperationKind::Write, 50)),
+        figure("write_p99", ["write", "p99"], FigureFormula::Latency(OperationKind::Write, 99)),
+    ];
+
+    const FAILED_STEPS: Self =
+        figure("failed_steps", ["a step", "fails"], FigureFormula::ShareOfRuns(RunCount::FailedSteps));
+
+    /// All figures, in the order of a table.
+    pub fn all() -> impl Iterator<Item = Self> {
+        let prices = Self::LATENCIES.into_iter().chain([Self::MESSAGES]);
+        Self::ANOMALIES.into_iter().chain(Self::ERRORS).chain([Self::FAILED_STEPS]).chain(prices)
+    }
+
+    /// The counts behind [`Self::ANOMALIES`], and those behind the errors.
+    pub(super) fn harmful_counts() -> [Vec<RunCount>; 2] {
+        let count = |figure: &Self| match figure.formula {
+            FigureFormula::Share(count, _) | FigureFormula::ShareOfRuns(count) => Some(count),
+            FigureFormula::Ratio(..) | FigureFormula::Latency(..) => None,
+        };
+        [&Self::ANOMALIES[..], &Self::ERRORS].map(|figures| figures.iter().filter_map(count).collect())
+    }
+
+    /// The heading in one line.
+    pub fn title(self) -> String {
+        self.heading.join(" ").trim_start().to_owned()
+    }
+
+    /// What 100 % of a share are; `None` for other figures.
+    pub(super) fn base(self) -> Option<&'static str> {
+        match self.formula {
+            FigureFormula::Share(_, [RunCount::Reads]) => Some("reads"),
+            FigureFormula::Share(_, [RunCount::Writes]) => Some("writes"),
+            FigureFormula::Share(..) => Some("operations"),
+            FigureFormula::ShareOfRuns(_) => Some("runs"),
+            FigureFormula::Ratio(..) | FigureFormula::Latency(..) => None,
+        }
+    }
+
+    /// `18 % ± 1`, `402ms ± 3ms`, `5.2 ± 0.1`. An interval without width is left out.
+    pub fn text(self, estimate: IntervalEstimate) -> String {
+        let IntervalEstimate { value, low, high } = estimate;
+        let margin = (value - low).max(high - value);
+        match self.formula {
+            FigureFormula::Latency(..) if margin > 0.0 => {
+                let [value, margin] = [value, margin].map(SimDuration::from_nanos_f64);
+                format!("{value} ± {margin}")
+            }
+            FigureFormula::Latency(..) => SimDuration::from_nanos_f64(value).to_string(),
+            FigureFormula::Ratio(..) => number_text(value, margin, ""),
+            _ if value == 0.0 => "0".into(),
+            _ => number_text(value * 100.0, margin * 100.0, " %"),
+        }
+    }
+}
+
+impl IntervalEstimate {
+    /// True if the difference is larger than its own margin.
+    pub(super) fn is_clearly_below(self, other: Self) -> bool {
+        other.value - self.value > libm::hypot(self.high - self.value, other.high - other.value)
+    }
+
+    pub(super) fn without_interval(self) -> Self {
+        Self { low: self.value, high: self.value, ..self }
+    }
+}
+
+/// As many decimals as the margin needs for one digit. Rounding never makes a value 0 or 100 that is not.
+fn number_text(value: f64, margin: f64, unit: &str) -> String {
+    let decimals_for = |number: f64| {
+        let thresholds = [0.95, 0.095, 0.009_5, 0.000_95, 0.000_095, 0.000_009_5];
+        if number == 0.0 { 0 } else { thresholds.iter().take_while(|least| number < **least).count() }
+    };
+    let decimals = decimals_for(value).max(decimals_for((100.0 - value).abs()));
+    if margin > 0.0 {
+        let decimals = decimals.max(decimals_for(margin));
+        return format!("{value:.decimals$}{unit} ± {margin:.decimals$}");
+    }
+    let digits = format!("{value:.0$}", decimals.max(1));
+    format!("{}{unit}", digits.trim_end_matches('0').trim_end_matches('.'))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_share_has_the_digits_that_its_interval_allows_and_is_never_rounded_to_none_or_all() {
+        for (value, margin, text) in [
+            (0.183, 0.012, "18 % ± 1"),
+            (0.183, 0.003_1, "18.3 % ± 0.3"),
+            (0.004, 0.011, "0.4 % ± 1.1"),
+            (0.998, 0.011, "99.8 % ± 1.1"),
+            (0.000_01, 0.0, "0.001 %"),
+            (1.0, 0.0, "100 %"),
+            (0.5, 0.0, "50 %"),
+            (0.0, 0.0, "0"),
+        ] {
+            let estimate = IntervalEstimate { value, low: value - margin, high: value + margin };
+            assert_eq!(Figure::ANOMALIES[0].text(estimate), text);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! One figure as horizontal bars: in letters for a terminal, or as SVG.
+
+use std::fmt::Write as _;
+
+use unicode_width::UnicodeWidthStr as _;
+
+use super::{
+    figure::{Figure, IntervalEstimate},
+    pooled_figures::FigureEstimates,
+};
+use crate::terminal::svg::escape_xml;
+
+#[derive(Debug)]
+pub struct BarPlot<'a> {
+    figure: Figure,
+    bars: Vec<(&'a str, Option<IntervalEstimate>)>,
+}
+
+/// The sizes of an SVG plot, in pixels.
+const LETTER_WIDTH: usize = 9;
+const ROW_HEIGHT: usize = 28;
+const BAR_WIDTH: usize = 400;
+
+impl<'a> BarPlot<'a> {
+    /// Without a `figure`: the first one that differs between the rows, else the first one that is not zero.
+    pub fn new(rows: &'a [(String, FigureEstimates)], figure: Option<Figure>) -> Self {
+        let values = |figure: Figure| rows.iter().filter_map(move |(_, row)| Some(row.get(figure)?.value));
+        let differs = |figure: &Figure| values(*figure).any(|value| Some(value) != values(*figure).next());
+        let occurs = |figure: &Figure| values(*figure).any(|value| value > 0.0);
+        let figure = figure.or_else(|| Figure::all().find(differs)).or_else(|| Figure::all().find(occurs));
+        let figure = figure.unwrap_or(Figure::MESSAGES);
+        Self { figure, bars: rows.iter().map(|(name, row)| (name.as_str(), row.get(figure))).collect() }
+    }
+
+    /// The length of a bar in parts of `full`, which the highest interval fills. It is 0 only for the value 0.
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        clippy::cast_precision_loss,
+        reason = "0 to `full`"
+    )]
+    fn length(&self, value: f64, full: usize) -> usize {
+        let highest = self.bars.iter().filter_map(|(_, bar)| Some(bar.as_ref()?.high)).fold(0.0, f64::max);
+        if value > 0.0 { ((value / highest * full as f64).round() as usize).max(1) } else { 0 }
+    }
+
+    fn label(&self, bar: Option<IntervalEstimate>) -> String {
+        bar.map_or_else(|| "-".into(), |bar| self.figure.text(bar))
+    }
+
+    fn name_width(&self) -> usize {
+        self.bars.iter().map(|(name, _)| name.width()).max().unwrap_or(0)
+    }
+
+    /// Lines of about `width` columns.
+    pub fn text(&self, width: usize) -> String {
+        const EIGHTHS: [&str; 8] = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"];
+        let (mut text, names) = (format!("{}\n", self.figure.title()), self.name_width());
+        let full = width.saturating_sub(names + 22).clamp(10, 50);
+        for (name, bar) in &self.bars {
+            let eighths = bar.map_or(0, |bar| self.length(bar.value, 8 * full));
+            let (gap, blocks) = (" ".repeat(names - name.width()), "█".repeat(eighths / 8));
+            let _ = writeln!(text, "{name}{gap} │{blocks}{} {}", EIGHTHS[eighths % 8], self.label(*bar));
+        }
+        text
+    }
+
+    /// A whole document. A whisker on each bar shows the interval.
+    pub fn svg(&self, subject: &str) -> String {
+        let title = format!("{}: {subject}", self.figure.title());
+        let left = 24 + LETTER_WIDTH * self.name_width();
+        let width = (left + BAR_WIDTH + 22 * LETTER_WIDTH).max(24 + LETTER_WIDTH * title.width());
+        let (height, title) = (ROW_HEIGHT * (self.bars.len() + 2), escape_xml(&title));
+        let mut svg = format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" \
+             font-family=\"monospace\" font-size=\"14\">\n<title>{title}</title>\n\
+             <rect width=\"100%\" height=\"100%\" fill=\"white\"/>\n<text x=\"12\" y=\"24\" font-weight=\"bold\">{title}</text>\n"
+        );
+        for (row, (name, bar)) in self.bars.iter().enumerate() {
+            let (y, name, label) = (ROW_HEIGHT * (row + 2), escape_xml(name), self.label(*bar));
+            let ends = bar.map_or([0.0; 3], |bar| [bar.value, bar.low, bar.high]);
+            let [value, low, high] = ends.map(|end| left + self.length(end, BAR_WIDTH));
+            let (baseline, after) = (y + 5, high + 8);
+            let _ = writeln!(
+                svg,
+                "<text x=\"12\" y=\"{baseline}\">{name}</text><path d=\"M{left} {y}H{value}\" stroke=\"#56b4e9\" stroke-width=\"18\"/>\
+                 <path d=\"M{low} {y}v5v-10v5H{high}v5v-10\" stroke=\"black\" fill=\"none\"/><text x=\"{after}\" y=\"{baseline}\">{label}</text>"
+            );
+        }
+        svg + "</svg>\n"
+    }
+}

@@ -1,0 +1,148 @@
+//! The counts and latencies of one run.
+
+use std::ops::{Index, IndexMut};
+
+use crate::{
+    action::{OperationKind, SessionGuarantee},
+    base::{OperationId, SimDuration, SimTime},
+    check::AnomalyKind,
+    sim::{EventKind, Fact},
+    timeline::Timeline,
+};
+
+macro_rules! run_counts {
+    ($($count:ident $name:literal $meaning:literal,)*) => {
+        /// Something that is counted in each run.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+        pub enum RunCount { $(#[doc = $meaning] $count),* }
+
+        impl RunCount {
+            pub const ALL: [Self; [$($name),*].len()] = [$(Self::$count),*];
+
+            /// The name of its column in CSV and JSON lines, and its meaning.
+            pub const fn column(self) -> (&'static str, &'static str) {
+                match self { $(Self::$count => ($name, $meaning)),* }
+            }
+        }
+    };
+}
+
+run_counts! {
+    Reads "reads" "Reads that were answered without an error",
+    StaleReads "stale_reads" "Reads that missed an acknowledged write",
+    Writes "writes" "Writes that were acknowledged",
+    LostWrites "lost_writes" "Acknowledged writes that are lost at the end",
+    StrandedWrites "stranded_writes" "Acknowledged writes that the newest SQL primary lacks, and another server still has",
+    Refused "refused" "Operations that failed and certainly did nothing",
+    TimedOut "timed_out" "Operations that ended with an unknown outcome",
+    BrokenGuarantees "broken_guarantees" "Violations of the four session guarantees, promised or not",
+    SplitBrain "split_brain" "1 if two primaries took writes at the same time, else 0",
+    Diverged "diverged" "1 if replicas differ at the end, else 0",
+    Messages "messages" "Messages between replicas, background traffic included",
+    FailedSteps "failed_steps" "Steps of the script that were refused or waited in vain",
+    FailedExpectations "failed_expectations" "Claims, expectations and steps that failed",
+    UnknownExpectations "unknown_expectations" "Claims and expectations that could not be judged; at least 1 if the run was cut off",
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct RunFigures {
+    counts: [u64; RunCount::ALL.len()],
+    /// How long the successful operations took.
+    pub reads: LatencyHistogram,
+    pub writes: LatencyHistogram,
+}
+
+/// Durations with three significant digits, in rising order, each with its number of operations.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct LatencyHistogram(Vec<(SimDuration, u64)>);
+
+/// Follows the facts of a run and times its operations.
+#[derive(Debug, Default)]
+pub struct LatencyRecorder {
+    /// The operations without an answer yet.
+    open: Vec<(OperationId, OperationKind, SimTime)>,
+    figures: RunFigures,
+}
+
+impl Index<RunCount> for RunFigures {
+    type Output = u64;
+
+    fn index(&self, count: RunCount) -> &u64 {
+        &self.counts[count as usize]
+    }
+}
+
+impl IndexMut<RunCount> for RunFigures {
+    fn index_mut(&mut self, count: RunCount) -> &mut u64 {
+        &mut self.counts[count as usize]
+    }
+}
+
+impl LatencyHistogram {
+    pub fn add(&mut self, took: SimDuration, count: u64) {
+        let unit = 10_u64.pow(took.0.checked_ilog10().unwrap_or(0).saturating_sub(2));
+        let rounded = SimDuration(took.0.saturating_add(unit / 2) / unit * unit);
+        match self.0.binary_search_by_key(&rounded, |(took, _)| *took) {
+            Ok(index) => self.0[index].1 = self.0[index].1.saturating_add(count),
+            Err(index) => self.0.insert(index, (rounded, count)),
+        }
+    }
+
+    pub fn buckets(&self) -> &[(SimDuration, u64)] {
+        &self.0
+    }
+
+    /// The sum of all durations.
+    pub fn total(&self) -> SimDuration {
+        let times = self.0.iter().map(|(took, count)| took.0.saturating_mul(*count));
+        SimDuration(times.fold(0, u64::saturating_add))
+    }
+
+    /// Zero without operations.
+    pub fn slowest(&self) -> SimDuration {
+        self.0.last().map_or(SimDuration::ZERO, |(took, _)| *took)
+    }
+}
+
+impl LatencyRecorder {
+    #[inline]
+    pub fn observe(&mut self, fact: &Fact) {
+        match &fact.kind {
+            EventKind::Asked { op, action, .. } => {
+                let kind = if action.is_read() { OperationKind::Read } else { OperationKind::Write };
+                self.open.push((*op, kind, fact.at.at));
+            }
+            EventKind::Answered { op, outcome } => {
+                let Some(index) = self.open.iter().rposition(|(open, ..)| open == op) else { return };
+                let (_, kind, began) = self.open.swap_remove(index);
+                let latencies = match kind {
+                    OperationKind::Read => &mut self.figures.reads,
+                    OperationKind::Write => &mut self.figures.writes,
+                };
+                if outcome.is_ok() {
+                    latencies.add(fact.at.at.since(began), 1);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// The figures of the run at its playhead. The counts about the script are left to the caller.
+    pub fn finish(self, run: &Timeline) -> RunFigures {
+        let (ledger, simulation, mut figures) = (run.ledger(), run.simulation(), self.figures);
+        let anomalies = |kind| ledger.anomalies().of(kind).map_or(0, |anomalies| anomalies.count);
+        let broken = SessionGuarantee::ALL.map(|guarantee| anomalies(AnomalyKind::Broken(guarantee)));
+        figures[RunCount::Reads] = ledger.tally.reads;
+        figures[RunCount::StaleReads] = ledger.tally.stale_reads;
+        figures[RunCount::Writes] = ledger.tally.writes;
+        figures[RunCount::LostWrites] = ledger.lost_writes(simulation);
+        figures[RunCount::StrandedWrites] = ledger.stranded_writes(simulation).len() as u64;
+        figures[RunCount::Refused] = ledger.tally.refused;
+        figures[RunCount::TimedOut] = ledger.tally.timed_out;
+        figures[RunCount::BrokenGuarantees] = broken.iter().sum();
+        figures[RunCount::SplitBrain] = anomalies(AnomalyKind::SplitBrain).min(1);
+        figures[RunCount::Diverged] = u64::from(!simulation.converged());
+        figures[RunCount::Messages] = ledger.tally.sent;
+        figures
+    }
+}

@@ -1,0 +1,107 @@
+//! Figures in columns, with as much detail as the width allows.
+
+use unicode_width::UnicodeWidthStr as _;
+
+use super::{
+    figure::{Figure, FigureFormula},
+    pooled_figures::FigureEstimates,
+};
+
+/// The columns of figures, without the names of the rows. All lines have the same width.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FigureTable {
+    pub heading: [String; 2],
+    pub rows: Vec<String>,
+    /// Sentences about the columns that are left out.
+    pub notes: Vec<String>,
+    /// The figures that have a column.
+    columns: Vec<Figure>,
+}
+
+/// What a table gives up for its width. Each level includes the ones before it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Abridgement {
+    Nothing,
+    /// Columns that are the same in every row move into a note.
+    EqualColumns,
+    LatencyIntervals,
+    AllIntervals,
+    Medians,
+}
+
+impl FigureTable {
+    /// The most detailed table that fits `width` columns; if none does, the narrowest.
+    pub fn new(rows: &[&FigureEstimates], width: usize) -> Self {
+        use Abridgement::{AllIntervals, EqualColumns, LatencyIntervals, Medians, Nothing};
+        let tables = [Nothing, EqualColumns, LatencyIntervals, AllIntervals].into_iter();
+        let fitting = tables.map(|level| Self::abridged(rows, level)).find(|table| table.width() <= width);
+        fitting.unwrap_or_else(|| Self::abridged(rows, Medians))
+    }
+
+    pub fn width(&self) -> usize {
+        self.heading[0].width()
+    }
+
+    /// Sentences that say what the percentages count, where their heading does not.
+    pub fn legend(&self) -> impl Iterator<Item = String> {
+        ["operations", "runs"].into_iter().filter_map(|base| {
+            let columns = self.columns.iter().filter(|figure| figure.base() == Some(base));
+            list(&format!("In % of all {base}"), &columns.map(|figure| figure.title()).collect::<Vec<_>>())
+        })
+    }
+
+    fn abridged(rows: &[&FigureEstimates], level: Abridgement) -> Self {
+        let mut lines = vec![String::new(); rows.len() + 2];
+        let (mut zero, mut equal, mut columns, mut is_cut) = (Vec::new(), Vec::new(), Vec::new(), false);
+        for figure in Figure::all() {
+            let full = cells(figure, rows, Abridgement::Nothing);
+            if full.iter().all(|cell| cell == "-") {
+                continue;
+            } else if figure.base().is_some() && full.iter().all(|cell| cell == "0" || cell == "-") {
+                zero.push(figure.title());
+            } else if level >= Abridgement::EqualColumns
+                && rows.len() > 1
+                && full.iter().all(|it| *it == full[0])
+            {
+                equal.push(format!("{} {}", figure.title(), full[0]));
+            } else if level < Abridgement::Medians || !matches!(figure.formula, FigureFormula::Latency(_, 50))
+            {
+                let shown = cells(figure, rows, level);
+                is_cut |= shown != full;
+                columns.push(figure);
+                let column = || figure.heading.into_iter().chain(shown.iter().map(String::as_str));
+                let width = column().map(str::width).max().unwrap_or(0);
+                for (line, cell) in lines.iter_mut().zip(column()) {
+                    line.extend(["  ", cell, &" ".repeat(width - cell.width())]);
+                }
+            }
+        }
+        let cut = match level {
+            Abridgement::Medians => Some("With more width: medians and intervals."),
+            _ => is_cut.then_some("With more width: all intervals."),
+        };
+        let notes =
+            [list("0 in every run", &zero), list("The same in every line", &equal), cut.map(String::from)];
+        let rows = lines.split_off(2);
+        Self {
+            heading: [lines[0].clone(), lines[1].clone()],
+            rows,
+            columns,
+            notes: notes.into_iter().flatten().collect(),
+        }
+    }
+}
+
+fn list(words: &str, items: &[String]) -> Option<String> {
+    (!items.is_empty()).then(|| format!("{words}: {}.", items.join(", ")))
+}
+
+fn cells(figure: Figure, rows: &[&FigureEstimates], level: Abridgement) -> Vec<String> {
+    let is_latency = matches!(figure.formula, FigureFormula::Latency(..));
+    let is_bare = level >= Abridgement::AllIntervals || level >= Abridgement::LatencyIntervals && is_latency;
+    let cell = |row: &&FigureEstimates| match row.get(figure) {
+        Some(estimate) => figure.text(if is_bare { estimate.without_interval() } else { estimate }),
+        None => "-".into(),
+    };
+    rows.iter().map(cell).collect()
+}

@@ -1,0 +1,175 @@
+//! Reads the complete shards of one sweep, in the order in which one process would have played their runs.
+
+use std::{
+    collections::BTreeMap,
+    fs::{self, File},
+    io::{self, Read as _, Seek as _, SeekFrom},
+    path::{Path, PathBuf},
+};
+
+use thiserror::Error;
+
+use super::{
+    plan::{SeedRange, SweepPlan},
+    row::{SweepRow, VariantSettings, parse_row},
+    shard_file::{MAX_LINE, ShardName},
+};
+
+/// The bytes that all shards together may buffer, and the least for one.
+const ALL_BUFFERS: u64 = 4 << 20;
+const MIN_BUFFER: u64 = 2 << 10;
+
+#[derive(Debug, Error)]
+pub enum MergeError {
+    #[error("{} cannot be read: {}", .0.display(), .1)]
+    Unreadable(PathBuf, io::Error),
+    #[error("{} is no shard of a sweep\nhelp: name the folder of `laggard sweep --out`, or files in it under their own names", .0.display())]
+    NoShard(PathBuf),
+    #[error("no complete shard is there\nhelp: `laggard sweep PRESET --shard 0/2 --out FOLDER` writes one")]
+    Empty,
+    #[error("these are shards of different sweeps\nhelp: name the files of one:\n  {}", .0.join("\n  "))]
+    SeveralSweeps(Vec<String>),
+    /// The list is in the form of `sbatch --array`.
+    #[error("of {count} shards these are missing: {list}\nhelp: start them again with the same command")]
+    Missing { count: u64, list: String },
+    #[error("{}, line {}: this is not the row that belongs there\nhelp: remove the file, and play its shard again", .0.display(), .1)]
+    Damaged(PathBuf, u64),
+}
+
+/// All shards of one sweep.
+#[derive(Debug)]
+pub struct ShardSet {
+    pub seeds: SeedRange,
+    pub variants: Vec<VariantSettings>,
+    /// By index.
+    readers: Vec<ShardReader>,
+}
+
+/// Opens its file only while it fills its buffer: there may be more shards than a process may have open files.
+#[derive(Debug, Clone)]
+struct ShardReader {
+    path: PathBuf,
+    chunk: u64,
+    /// The position in the file after the buffer.
+    offset: u64,
+    buffer: Vec<u8>,
+    /// The bytes of the buffer that are read.
+    consumed: usize,
+    /// The number of the last line that was asked for, from 1.
+    line: u64,
+}
+
+impl ShardSet {
+    /// Finds the shards among `paths`: files, and folders of which all other files are ignored.
+    pub fn find(paths: &[PathBuf]) -> Result<Self, MergeError> {
+        let mut sweeps: BTreeMap<_, BTreeMap<u64, PathBuf>> = BTreeMap::new();
+        for path in paths {
+            for (ShardName { digest, seeds, shard }, path) in shards_at(path)? {
+                sweeps.entry((digest, seeds, shard.count)).or_default().insert(shard.index, path);
+            }
+        }
+        if sweeps.len() > 1 {
+            let pattern = |(digest, _, count): &(u64, SeedRange, u64)| {
+                format!("sweep-{digest:016x}-*-of-{count}.jsonl")
+            };
+            return Err(MergeError::SeveralSweeps(sweeps.keys().map(pattern).collect()));
+        }
+        let ((_, seeds, count), files) = sweeps.pop_first().ok_or(MergeError::Empty)?;
+        let missing: Vec<u64> = (0..count).filter(|index| !files.contains_key(index)).collect();
+        if !missing.is_empty() {
+            return Err(MergeError::Missing { count, list: list_ranges(&missing) });
+        }
+        let chunk = (ALL_BUFFERS / count).max(MIN_BUFFER);
+        let reader = |path| ShardReader { path, chunk, offset: 0, buffer: Vec::new(), consumed: 0, line: 0 };
+        let mut set =
+            Self { seeds, variants: Vec::new(), readers: files.into_values().map(reader).collect() };
+        let mut first = set.reader_of(seeds.first).clone();
+        while let Some((_, settings)) = first.next_row()?.filter(|(row, _)| row.seed.0 == seeds.first) {
+            if set.variants.contains(&settings) || set.variants.len() == SweepPlan::MAX_VARIANTS {
+                return Err(first.damaged());
+            }
+            set.variants.push(settings);
+        }
+        if set.variants.is_empty() { Err(first.damaged()) } else { Ok(set) }
+    }
+
+    fn reader_of(&mut self, seed: u64) -> &mut ShardReader {
+        let index = usize::try_from(seed % self.readers.len() as u64).unwrap_or(0);
+        &mut self.readers[index]
+    }
+
+    /// Passes on every row, by seed and then by variant. Each must be there exactly once.
+    pub fn read(mut self, mut consume: impl FnMut(&SweepRow)) -> Result<(), MergeError> {
+        let variants = std::mem::take(&mut self.variants);
+        for seed in self.seeds.first..=self.seeds.last {
+            let reader = self.reader_of(seed);
+            for (variant, expected) in variants.iter().enumerate() {
+                match reader.next_row()? {
+                    Some((row, settings)) if row.seed.0 == seed && settings == *expected => {
+                        consume(&SweepRow { variant, ..row });
+                    }
+                    _ => return Err(reader.damaged()),
+                }
+            }
+        }
+        let mut readers = self.readers.iter_mut();
+        readers.try_for_each(|reader| reader.next_row()?.map_or(Ok(()), |_| Err(reader.damaged())))
+    }
+}
+
+impl ShardReader {
+    fn damaged(&self) -> MergeError {
+        MergeError::Damaged(self.path.clone(), self.line)
+    }
+
+    /// `None` at the end of the file.
+    fn next_row(&mut self) -> Result<Option<(SweepRow, VariantSettings)>, MergeError> {
+        self.line += 1;
+        loop {
+            let rest = &self.buffer[self.consumed..];
+            if let Some(end) = rest.iter().position(|byte| *byte == b'\n') {
+                let row = parse_row(&rest[..=end]).ok_or_else(|| self.damaged())?;
+                self.consumed += end + 1;
+                return Ok(Some(row));
+            }
+            let unread = rest.len() as u64;
+            let added = self.fill().map_err(|error| MergeError::Unreadable(self.path.clone(), error))?;
+            if added == 0 || unread > MAX_LINE {
+                return if unread == 0 { Ok(None) } else { Err(self.damaged()) };
+            }
+        }
+    }
+
+    /// Returns the number of new bytes.
+    fn fill(&mut self) -> io::Result<usize> {
+        self.buffer.drain(..std::mem::take(&mut self.consumed));
+        let mut file = File::open(&self.path)?;
+        file.seek(SeekFrom::Start(self.offset))?;
+        let added = file.take(self.chunk).read_to_end(&mut self.buffer)?;
+        self.offset += added as u64;
+        Ok(added)
+    }
+}
+
+fn shards_at(path: &Path) -> Result<Vec<(ShardName, PathBuf)>, MergeError> {
+    let named = |path: PathBuf| Some((ShardName::parse(path.file_name()?.to_str()?)?, path));
+    let unreadable = |error| MergeError::Unreadable(path.into(), error);
+    // A shell's `results/*` names the part files, too.
+    if path.extension().is_some_and(|ending| ending == "part") {
+        Ok(Vec::new())
+    } else if fs::metadata(path).map_err(unreadable)?.is_dir() {
+        let entries = fs::read_dir(path).map_err(unreadable)?;
+        Ok(entries.flatten().filter_map(|entry| named(entry.path())).collect())
+    } else {
+        Ok(vec![named(path.into()).ok_or_else(|| MergeError::NoShard(path.into()))?])
+    }
+}
+
+/// Rising numbers as `3,7,12-15`.
+fn list_ranges(numbers: &[u64]) -> String {
+    let range = |run: &[u64]| match run {
+        [first, .., last] => format!("{first}-{last}"),
+        _ => run[0].to_string(),
+    };
+    numbers.chunk_by(|a, b| a + 1 == *b).map(range).collect::<Vec<_>>().join(",")
+}

@@ -1,0 +1,209 @@
+//! The runs of a sweep, and the threads that play them. Results arrive in the order of the runs, on any number of threads.
+
+use std::{
+    fmt,
+    num::NonZeroUsize,
+    ops::Range,
+    str::FromStr,
+    sync::{Arc, mpsc},
+    thread,
+};
+
+use super::row::{SweepRow, VariantSettings};
+use crate::{base::Seed, lab, scenario::Scenario};
+
+/// Spreadsheets and pandas round larger numbers.
+const MAX_SEED: u64 = 999_999_999_999_999;
+const MAX_SHARDS: u64 = 10_000;
+
+/// A thread plays about this many steps before it hands over its results, and at most [`MAX_BLOCK`] runs.
+const BLOCK_STEPS: u64 = 20_000;
+const MAX_BLOCK: u64 = 64;
+/// The blocks by which a thread may be ahead of the slowest one.
+const MAX_BLOCKS_AHEAD: usize = 16;
+
+/// Seeds from the first to the last, both included.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct SeedRange {
+    pub first: u64,
+    pub last: u64,
+}
+
+/// The seeds with `seed % count == index`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ShardIndex {
+    pub index: u64,
+    pub count: u64,
+}
+
+/// A setting and its values: `network.loss=0%,1%,5%`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SweepAxis {
+    pub path: String,
+    pub values: Vec<String>,
+}
+
+/// The preset with one value of each axis.
+#[derive(Debug, Clone)]
+pub struct SweepVariant {
+    pub settings: VariantSettings,
+    pub scenario: Arc<Scenario>,
+}
+
+#[derive(Debug, Clone)]
+pub struct SweepPlan {
+    /// At least one, at most [`SweepPlan::MAX_VARIANTS`].
+    pub variants: Vec<SweepVariant>,
+    pub seeds: SeedRange,
+    pub shard: ShardIndex,
+}
+
+impl FromStr for SeedRange {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let number = |digits: &str| digits.replace('_', "").parse::<u64>().ok();
+        let ends = text.split_once("..").and_then(|(a, b)| number(a).zip(number(b.trim_start_matches('='))));
+        match ends {
+            None => Err("seeds are FIRST..LAST, such as 1..1000".into()),
+            Some((first, last)) if first > last => {
+                Err(format!("the first seed comes first: {last}..{first}"))
+            }
+            Some((_, last)) if last > MAX_SEED => Err("a seed of a sweep has at most 15 digits".into()),
+            Some((first, last)) => Ok(Self { first, last }),
+        }
+    }
+}
+
+impl fmt::Display for SeedRange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}..{}", self.first, self.last)
+    }
+}
+
+impl ShardIndex {
+    pub const WHOLE: Self = Self { index: 0, count: 1 };
+}
+
+impl FromStr for ShardIndex {
+    type Err = String;
+
+    /// The index counts modulo the number of shards, so engines may count from 0 or from 1.
+    fn from_str(text: &str) -> Result<Self, String> {
+        let numbers = text.split_once('/').and_then(|(a, b)| a.parse::<u64>().ok().zip(b.parse().ok()));
+        match numbers {
+            Some((index, count @ 1..=MAX_SHARDS)) => Ok(Self { index: index % count, count }),
+            Some(_) => Err(format!("a sweep has 1 to {MAX_SHARDS} shards")),
+            None => Err("a shard is INDEX/COUNT, such as 3/100".into()),
+        }
+    }
+}
+
+impl FromStr for SweepAxis {
+    type Err = String;
+
+    /// Commas inside brackets and braces belong to a value.
+    fn from_str(text: &str) -> Result<Self, String> {
+        let (path, list) =
+            text.split_once('=').ok_or("write SETTING=a,b,c, such as network.loss=0%,1%,5%")?;
+        if path == "seed" {
+            return Err("seeds have an option of their own: --seeds 1..1000".into());
+        }
+        let mut depth = 0_usize;
+        let values = list.split(|c| {
+            match c {
+                '[' | '{' | '(' => depth += 1,
+                ']' | '}' | ')' => depth = depth.saturating_sub(1),
+                _ => {}
+            }
+            c == ',' && depth == 0
+        });
+        let values: Vec<String> = values.map(|value| value.trim().to_owned()).collect();
+        if values.iter().any(String::is_empty) {
+            return Err("a value is empty; write ~ for the default".into());
+        }
+        match values.iter().enumerate().find(|(index, value)| values[..*index].contains(value)) {
+            Some((_, value)) => Err(format!("{value} stands twice")),
+            None => Ok(Self { path: path.into(), values }),
+        }
+    }
+}
+
+impl SweepPlan {
+    pub const MAX_VARIANTS: usize = 1_000;
+
+    fn first_seed(&self) -> u64 {
+        let ShardIndex { index, count } = self.shard;
+        self.seeds.first + (index + count - self.seeds.first % count) % count
+    }
+
+    /// The number of runs of this shard.
+    pub fn runs(&self) -> u64 {
+        let span = self.seeds.last.checked_sub(self.first_seed());
+        span.map_or(0, |span| span / self.shard.count + 1) * self.variants.len() as u64
+    }
+
+    /// The seed of a run, and the index of its variant.
+    pub(super) fn run_at(&self, number: u64) -> (Seed, usize) {
+        let variants = self.variants.len() as u64;
+        let seed = self.first_seed() + number / variants * self.shard.count;
+        (Seed(seed), usize::try_from(number % variants).unwrap_or(0))
+    }
+
+    /// Tells sweeps apart by presets, settings, seeds and the version of the program (FNV-1a).
+    pub(super) fn digest(&self) -> u64 {
+        let add = |digest: u64, text: &str| {
+            text.bytes()
+                .chain([0])
+                .fold(digest, |sum, byte| (sum ^ u64::from(byte)).wrapping_mul(0x100_0000_01B3))
+        };
+        let start = add(0xCBF2_9CE4_8422_2325, &format!("{} {}", env!("CARGO_PKG_VERSION"), self.seeds));
+        self.variants.iter().fold(start, |digest, SweepVariant { settings, scenario }| {
+            // The commands of a journal are no part of its text.
+            let commands =
+                if scenario.is_saved_session() { format!("{:?}", scenario.script) } else { String::new() };
+            [&settings.label(), &*scenario.text, &commands].into_iter().fold(digest, add)
+        })
+    }
+
+    fn play_one(&self, number: u64) -> (SweepRow, u64) {
+        let (seed, variant) = self.run_at(number);
+        let (figures, steps) = lab::measure(&self.variants[variant].scenario, seed);
+        (SweepRow { seed, variant, figures }, steps)
+    }
+
+    /// Plays the runs from number `first` on, and passes them to `consume` in their order, a few at a time. Stops at
+    /// the first error of `consume`.
+    pub fn play<E>(
+        &self,
+        first: u64,
+        threads: NonZeroUsize,
+        mut consume: impl FnMut(&[SweepRow]) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let end = self.runs();
+        if first >= end {
+            return Ok(());
+        }
+        let (row, steps) = self.play_one(first);
+        consume(&[row])?;
+        let (first, size) = (first + 1, (BLOCK_STEPS / steps.max(1)).clamp(1, MAX_BLOCK));
+        let blocks: Range<u64> = 0..(end - first).div_ceil(size);
+        let play_block = |block: u64| -> Vec<SweepRow> {
+            let runs = first + block * size..end.min(first + (block + 1) * size);
+            runs.map(|number| self.play_one(number).0).collect()
+        };
+        thread::scope(|scope| {
+            // Threads take turns with the blocks. This thread plays those of a thread that cannot start.
+            let start = |turn: usize| {
+                let (sender, receiver) = mpsc::sync_channel(MAX_BLOCKS_AHEAD);
+                let mut own = blocks.clone().skip(turn).step_by(threads.get());
+                let work = move || own.try_for_each(|block| sender.send(play_block(block)).ok());
+                drop(thread::Builder::new().spawn_scoped(scope, work));
+                receiver
+            };
+            let receivers: Vec<_> = (0..threads.get()).map(start).collect();
+            let mut turns = blocks.clone().zip(receivers.iter().cycle());
+            turns.try_for_each(|(block, turn)| consume(&turn.recv().unwrap_or_else(|_| play_block(block))))
+        })
+    }
+}

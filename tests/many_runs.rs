@@ -1,0 +1,177 @@
+//! `cures`, `sweep`, `merge` and `run --seeds` in the real program: the same bytes however the runs are cut, killed or joined.
+#![cfg(unix)]
+
+#[path = "many_runs/cures.rs"]
+mod cures;
+#[path = "many_runs/shards.rs"]
+mod shards;
+
+use std::{
+    fs,
+    path::PathBuf,
+    process::{Command, Output, Stdio},
+};
+
+use serde_json::Value;
+
+/// Loss makes the runs differ; the second axis has a value with a comma.
+const SWEEP: [&str; 6] = [
+    "sweep",
+    "quorum",
+    "--over",
+    "network.loss=0%,20%",
+    "--over",
+    "network.latency=1s,{uniform: {min: 1ms, max: 1s}}",
+];
+
+fn command(arguments: &[&[&str]]) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+    command.args(arguments.concat()).stdin(Stdio::null()).current_dir(env!("CARGO_MANIFEST_DIR"));
+    command
+}
+
+fn output(arguments: &[&[&str]]) -> Output {
+    command(arguments).output().expect("a program")
+}
+
+#[track_caller]
+fn printed(arguments: &[&[&str]]) -> String {
+    let output = output(arguments);
+    assert_eq!(output.status.code(), Some(0), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).expect("text")
+}
+
+/// The exit status and the message of a call that fails.
+fn failure(arguments: &[&[&str]]) -> (Option<i32>, String) {
+    let output = output(arguments);
+    (output.status.code(), String::from_utf8(output.stderr).expect("text"))
+}
+
+fn empty_folder(name: &str) -> String {
+    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("many-runs").join(name);
+    drop(fs::remove_dir_all(&folder));
+    fs::create_dir_all(&folder).expect("a folder");
+    folder.to_str().expect("a path").to_owned()
+}
+
+fn objects(lines: &str) -> Vec<Value> {
+    lines.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect()
+}
+
+#[test]
+fn every_format_has_the_same_bytes_on_any_number_of_threads() {
+    for format in ["table", "csv", "jsonl", "svg"] {
+        let on =
+            |threads| printed(&[&SWEEP, &["--seeds", "1..150", "--format", format, "--threads", threads]]);
+        let one = on("1");
+        assert_eq!((&on("2"), &on("7")), (&one, &one), "{format}");
+    }
+}
+
+#[test]
+fn a_row_has_the_counts_of_the_single_run_with_its_seed_and_settings() {
+    let rows = objects(&printed(&[&SWEEP, &["--seeds", "7..9", "--format", "jsonl"]]));
+    assert_eq!(
+        rows.iter().map(|row| row["seed"].as_u64()).collect::<Vec<_>>(),
+        [7, 8, 9].map(|it| [Some(it); 4]).concat()
+    );
+    for row in rows {
+        let sets = ["network.loss", "network.latency"]
+            .map(|path| format!("{path}={}", row[path].as_str().expect("text")));
+        let single = output(&[&[
+            "run",
+            "quorum",
+            "--json",
+            "--seed",
+            &row["seed"].to_string(),
+            "--set",
+            &sets[0],
+            "--set",
+            &sets[1],
+        ]]);
+        let summary = objects(&String::from_utf8_lossy(&single.stdout)).pop().expect("a summary");
+        for count in ["reads", "stale_reads", "writes", "lost_writes", "refused", "timed_out"] {
+            assert_eq!(row[count], summary[count], "{count} of {row}");
+        }
+        assert_eq!(row["messages"], summary["messages"]["sent"]);
+        assert_eq!(row["diverged"] == 0, summary["converged"] == true);
+        assert_eq!(row["failed_expectations"] != 0, single.status.code() == Some(1));
+    }
+}
+
+#[test]
+fn only_successful_operations_are_timed() {
+    let row = objects(&printed(&[&["run", "quorum", "--seeds", "3..3", "--json"]])).remove(0);
+    // A round trip at QUORUM, none at ONE. The read that times out after 3 s is not among them.
+    assert_eq!(
+        (&row["read_latencies"], &row["write_latencies"]),
+        (&"2*0ms 1*800ms".into(), &"1*0ms 1*800ms".into())
+    );
+    assert!(row["total_read_ms"].is_f64() && row["slowest_read_ms"] == 800.0, "{row}");
+}
+
+#[test]
+fn csv_has_the_values_of_json_lines() {
+    let [csv, lines] =
+        ["csv", "jsonl"].map(|it| printed(&[&SWEEP[..4], &["--seeds", "1..3", "--format", it]]));
+    let names: Vec<&str> = csv.lines().next().expect("a header").split(',').collect();
+    assert_eq!(csv.lines().count(), 7);
+    for (line, row) in csv.lines().skip(1).zip(objects(&lines)) {
+        assert_eq!(row.as_object().map(serde_json::Map::len), Some(names.len()));
+        for (name, field) in names.iter().zip(line.split(',')) {
+            assert_eq!(field.trim_matches('"'), row[name].to_string().trim_matches('"'), "{name}");
+        }
+    }
+}
+
+#[test]
+fn run_with_seeds_counts_the_runs_that_go_wrong_and_names_the_first() {
+    let arguments = ["run", "quorum", "--set", "network.loss=3%", "--seeds", "1..200"];
+    let rows = objects(&String::from_utf8_lossy(&output(&[&arguments, &["--json"]]).stdout));
+    let failed: Vec<&Value> = rows.iter().filter(|row| row["failed_expectations"] != 0).collect();
+    assert!((5..100).contains(&failed.len()), "{}", failed.len());
+    let run = output(&[&arguments]);
+    let text = String::from_utf8_lossy(&run.stdout);
+    let line = text.lines().find(|line| line.contains("FAILS")).expect("a line");
+    let numbers: Vec<&str> = line.split(|c: char| !c.is_ascii_digit()).filter(|it| !it.is_empty()).collect();
+    assert_eq!(numbers, [&failed.len().to_string(), "200", &failed[0]["seed"].to_string()]);
+    assert_eq!(run.status.code(), Some(1));
+    printed(&[&["sweep"], &arguments[1..]]);
+}
+
+#[test]
+fn systems_with_different_protocols_can_be_compared() {
+    let arguments =
+        ["sweep", "tests/cases/replica-cure.yaml", "--over", "system=postgres,redis,cassandra,mongodb"];
+    let rows = objects(&printed(&[&arguments, &["--seeds", "1..1", "--format", "jsonl"]]));
+    // Only MongoDB waits for a majority, and reads from its primary.
+    assert_eq!(
+        rows.iter().map(|row| row["stale_reads"].as_u64()).collect::<Vec<_>>(),
+        [1, 1, 1, 0].map(Some)
+    );
+}
+
+#[test]
+fn wrong_usage_is_refused_with_2_and_names_the_mistake() {
+    let many =
+        format!("seed_of_nothing={}", (0..1_001).map(|it| it.to_string()).collect::<Vec<_>>().join(","));
+    for (arguments, named) in [
+        (&["--seeds", "1000"][..], "FIRST..LAST"),
+        (&["--seeds", "9..1"], "1..9"),
+        (&["--seeds", "0..18446744073709551615"], "15 digits"),
+        (&["--shard", "1/0"], "1 to"),
+        (&["--shard", "/100"], "INDEX/COUNT"),
+        (&["--over", "levels"], "SETTING=a,b,c"),
+        (&["--over", "levels=one,,all"], "empty"),
+        (&["--over", "levels=one,one"], "twice"),
+        (&["--over", "levels=one", "--over", "levels=all"], "twice"),
+        (&["--over", "seed=1,2"], "--seeds"),
+        (&["--over", "network.los=1%"], "loss"),
+        (&["--over", &many], "1,000"),
+        (&["--threads", "0"], "--threads"),
+        (&["--shard", "1/2", "--out", "never-made", "--format", "csv"], "merge"),
+    ] {
+        let (code, message) = failure(&[&["sweep", "quorum"], arguments]);
+        assert!(code == Some(2) && message.contains(named), "{arguments:?}: {code:?} {message}");
+    }
+}

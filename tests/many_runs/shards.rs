@@ -1,0 +1,165 @@
+//! Shards on disk: kills, damage, attempts at the same time, and merging.
+
+use std::{
+    fs,
+    io::{BufRead as _, BufReader},
+    path::PathBuf,
+    process::{Child, Stdio},
+    thread,
+    time::Duration,
+};
+
+use laggard::base::{RandomPurpose, Seed};
+use rustix::process::{Pid, Signal, kill_process};
+
+use crate::{SWEEP, command, empty_folder, failure, output, printed};
+
+fn files(folder: &str, ending: &str) -> Vec<PathBuf> {
+    let all = fs::read_dir(folder).expect("a folder").flatten().map(|entry| entry.path());
+    let mut files: Vec<PathBuf> =
+        all.filter(|path| path.extension().is_some_and(|own| own == ending)).collect();
+    files.sort();
+    files
+}
+
+fn start(arguments: &[&[&str]]) -> Child {
+    command(arguments).stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("a program")
+}
+
+/// Returns once a part file has this many bytes, or the program has ended.
+fn wait_for_part(child: &mut Child, folder: &str, bytes: usize) {
+    let is_there = |part: &PathBuf| fs::metadata(part).is_ok_and(|part| part.len() >= bytes as u64);
+    while !files(folder, "part").iter().any(is_there) && child.try_wait().expect("a status").is_none() {
+        thread::sleep(Duration::from_micros(200));
+    }
+}
+
+#[test]
+fn killed_at_ten_moments_and_cut_into_seven_shards_a_sweep_has_the_same_bytes() {
+    let (folder, seeds) = (empty_folder("killed"), ["--seeds", "3..2000"]);
+    let whole = printed(&[&SWEEP, &seeds, &["--format", "jsonl"]]);
+    let mut dice = Seed(37).stream(RandomPurpose::Prediction, [0, 0]);
+    // Counted from 1, as GNU parallel does. Each shard is killed ten times in its first four fifths.
+    for index in 1..=7 {
+        let shard = ["--shard", &format!("{index}/7"), "--out", &folder];
+        let mut moments: Vec<usize> = (0..10).map(|_| dice.index(whole.len() / 9)).collect();
+        moments.sort_unstable();
+        for bytes in moments {
+            let mut child = start(&[&SWEEP, &seeds, &shard]);
+            wait_for_part(&mut child, &folder, bytes);
+            child.kill().and_then(|()| child.wait()).expect("an end");
+        }
+        assert_eq!(printed(&[&SWEEP, &seeds, &shard]), "");
+    }
+    assert_eq!(files(&folder, "part"), [] as [PathBuf; 0]);
+    let mut shards = files(&folder, "jsonl");
+    let shuffled: Vec<PathBuf> = (1..=7).rev().map(|left| shards.swap_remove(dice.index(left))).collect();
+    let shuffled: Vec<&str> = shuffled.iter().filter_map(|path| path.to_str()).collect();
+    assert!(printed(&[&["merge", "--format", "jsonl"], &shuffled]) == whole);
+    for format in ["table", "csv"] {
+        assert!(
+            printed(&[&["merge", &folder, "--format", format]])
+                == printed(&[&SWEEP, &seeds, &["--format", format]])
+        );
+    }
+}
+
+#[test]
+fn an_attempt_keeps_the_whole_rows_of_the_longest_part_and_plays_the_rest() {
+    let folder = empty_folder("parts");
+    let arguments: [&[&str]; 2] = [&SWEEP, &["--seeds", "1..5", "--format", "jsonl", "--out", &folder]];
+    let whole = printed(&arguments);
+    let complete = files(&folder, "jsonl").remove(0);
+    let lines: Vec<&str> = whole.split_inclusive('\n').collect();
+    // No run gives this count, so it shows that the row is not played again.
+    let marked = whole.replacen("\"split_brain\":0", "\"split_brain\":7", 1);
+    let torn = &marked[..lines[..6].concat().len() + 40];
+    let with_zeros = format!("{}{}", lines[..2].concat(), "\0".repeat(9_000));
+    let with_gap = [&lines[..3], &lines[4..]].concat().concat();
+    for (name, text) in [("a", torn), ("b", &with_zeros), ("c", &with_gap), ("d", "")] {
+        fs::write(complete.with_extension(format!("jsonl.{name}.part")), text).expect("a file");
+    }
+    fs::remove_file(&complete).expect("a file");
+    assert_eq!(printed(&arguments), marked);
+    assert_eq!(printed(&arguments), marked, "a complete shard is not played again");
+    assert_eq!(fs::read_dir(&folder).expect("a folder").count(), 1);
+}
+
+#[test]
+fn attempts_at_the_same_time_all_succeed_and_leave_one_file() {
+    let (folder, shard) = (empty_folder("rivals"), ["--seeds", "1..400", "--shard", "1/2"]);
+    let rivals: Vec<Child> = (0..4).map(|_| start(&[&SWEEP, &shard, &["--out", &folder]])).collect();
+    for mut rival in rivals {
+        assert!(rival.wait().expect("an end").success());
+    }
+    let written: Vec<String> = files(&folder, "jsonl").iter().flat_map(fs::read_to_string).collect();
+    assert!(written == [printed(&[&SWEEP, &shard])]);
+}
+
+#[test]
+fn merge_names_missing_shards_and_refuses_damaged_ones_and_those_of_another_sweep() {
+    let folder = empty_folder("incomplete");
+    // Three of the shards have no seed.
+    let play = |index: u32, set: &str| {
+        printed(&[&[
+            "sweep",
+            "quorum",
+            "--seeds",
+            "1..5",
+            "--set",
+            set,
+            "--shard",
+            &format!("{index}/8"),
+            "--out",
+            &folder,
+        ]])
+    };
+    let merge = || failure(&[&["merge", &folder]]);
+    assert_eq!(merge().0, Some(1));
+    for index in [0, 2, 6] {
+        play(index, "levels=one");
+    }
+    let (code, message) = merge();
+    assert!(code == Some(1) && message.contains(" 1,3-5,7\n"), "{message}");
+    for index in [1, 3, 4, 5, 7] {
+        play(index, "levels=one");
+    }
+    printed(&[&["merge", &folder]]);
+    let third = files(&folder, "jsonl").remove(3);
+    let text = fs::read_to_string(&third).expect("a shard");
+    for damaged in ["", &text[..text.len() - 1], &text.repeat(2), &text.replace("\"seed\":3", "\"seed\":11")]
+    {
+        fs::write(&third, damaged).expect("a file");
+        let (code, message) = merge();
+        assert!(code == Some(2) && message.contains("shard-3-of-8"), "{damaged}: {message}");
+    }
+    fs::write(&third, text).expect("a file");
+    play(3, "levels=all");
+    assert_eq!(files(&folder, "jsonl").len(), 9, "a changed sweep has files of its own");
+    assert_eq!(merge().0, Some(2));
+}
+
+#[test]
+fn a_signal_never_ends_a_shard_with_0() {
+    for (signal, code) in [(Signal::TERM, 143), (Signal::INT, 130)] {
+        let folder = empty_folder(&format!("signal-{code}"));
+        let mut child = start(&[&SWEEP, &["--seeds", "1..999999999", "--out", &folder]]);
+        wait_for_part(&mut child, &folder, 1);
+        for signal in [Signal::CONT, signal] {
+            kill_process(Pid::from_child(&child), signal).expect("a process");
+        }
+        assert_eq!(child.wait().expect("an end").code(), Some(code));
+        assert_eq!((files(&folder, "jsonl").len(), files(&folder, "part").len()), (0, 1));
+    }
+}
+
+#[test]
+fn a_closed_pipe_ends_a_shard_quietly_and_a_folder_that_cannot_be_made_is_worth_a_second_try() {
+    let mut endless = command(&[&SWEEP, &["--seeds", "1..999999999", "--shard", "0/2"]]);
+    let mut child = endless.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("a program");
+    let first =
+        BufReader::new(child.stdout.take().expect("a pipe")).lines().next().expect("a line").expect("text");
+    assert!(first.starts_with("{\"seed\":2,"), "{first}");
+    assert_eq!(child.wait_with_output().expect("an end").stderr, b"");
+    assert_eq!(output(&[&SWEEP, &["--out", "Cargo.toml/results"]]).status.code(), Some(1));
+}
