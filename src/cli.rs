@@ -8,6 +8,8 @@ mod config;
 mod cures;
 mod export;
 mod figure_tables;
+mod find;
+mod find_args;
 mod given;
 mod handout;
 mod headless;
@@ -45,7 +47,7 @@ use crate::{
         schema::schema,
     },
     system::IS_WEB_PAGE,
-    tui::find::{self, PRESETS, SearchablePreset},
+    tui::find::{PRESETS, SearchablePreset, ranked_matches},
 };
 use args::{Args, CliCommand};
 use given::{apply_changes, hint, is_name, load, parse_time};
@@ -116,6 +118,7 @@ fn dispatch(args: &Args, out: &mut ConsoleOutput) -> CliResult {
         Some(CliCommand::Sweep(args)) => sweep::sweep(args, out),
         Some(CliCommand::Merge(args)) => sweep::merge(args, out),
         Some(CliCommand::Check { presets, seed }) => Ok(headless::check(presets, seed.map(Seed), out)),
+        Some(CliCommand::Find(args)) => find::find(args, out),
         Some(CliCommand::Serve(args)) => serve::serve(args, out),
         Some(CliCommand::Export(args)) => export::export(args, out),
         Some(CliCommand::Handout(args)) => handout::handout(args, out),
@@ -149,7 +152,7 @@ fn misplaced_argument_error(first: &str) -> String {
 }
 
 fn list(words: &[String], out: &mut ConsoleOutput) -> CliResult {
-    let found = find::ranked_matches(PRESETS.iter(), |preset| preset.match_rank(&words.join(" ")));
+    let found = ranked_matches(PRESETS.iter(), |preset| preset.match_rank(&words.join(" ")));
     if found.is_empty() {
         return Err(no_match_error(words));
     }

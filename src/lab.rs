@@ -26,6 +26,7 @@ mod quiescence;
 mod request;
 mod saved;
 mod script;
+pub mod search;
 mod server_info;
 mod snapshot;
 mod snapshot_cache;

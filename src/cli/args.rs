@@ -195,6 +195,8 @@ pub(super) enum CliCommand {
         #[arg(long, value_name = "N")]
         seed: Option<u64>,
     },
+    /// Search for a short script in which something goes wrong, and save it as a preset: docs/find.md
+    Find(super::find_args::FindArgs),
     /// Let a preset run in real time and answer HTTP, without a screen: docs/http.md
     Serve(ServeArgs),
     /// Run a preset's script and write its whole history down for other programs

@@ -1,0 +1,176 @@
+//! `laggard find GOAL PRESET`: searches for a script that reaches the goal, and saves it as a preset.
+
+use std::{
+    io::{self, ErrorKind, IsTerminal as _, Write as _},
+    num::NonZeroUsize,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+use crate::{
+    base::Seed,
+    check::pluralize,
+    lab::search::{FaultKind, FoundPreset, ScriptSearch, SearchOptions, SearchOutcome, without_script},
+    scenario::{
+        locate::is_forbidden,
+        problem::{nearest, quoted},
+    },
+    system::{IS_WEB_PAGE, WriteMode, write_whole_file},
+    tui::shell_quote,
+};
+
+use super::{
+    find_args::{DEFAULT_RUNS, FindArgs},
+    given::{apply_changes, load},
+    output::{CliResult, ConsoleOutput, file_error},
+};
+
+const EXIT_NOT_FOUND: u8 = 1;
+/// In characters, for each of the two parts of a file's name.
+const MAX_NAME_PART: usize = 40;
+
+pub(super) fn find(args: &FindArgs, out: &mut ConsoleOutput) -> CliResult {
+    if IS_WEB_PAGE {
+        return Err("error: `find` works only in a terminal".into());
+    }
+    let error = |why: String| format!("error: {why}");
+    let faults = allowed_faults(&args.faults)?;
+    let is_piped = args.output.as_deref() == Some(Path::new("-"));
+    if let Some(path) = args.output.as_deref().filter(|path| !is_piped && path.exists()) {
+        return Err(exists_error(path));
+    }
+    let preset = without_script(&*load(&args.preset, out)?).map_err(error)?;
+    let preset = apply_changes(Arc::new(preset), &args.set)?;
+    let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
+    let threads = args.threads.and_then(|threads| NonZeroUsize::new(threads.into())).unwrap_or_else(cores);
+    let options =
+        SearchOptions { runs: args.runs, seed: args.seed.map_or(preset.seed, Seed), faults, threads };
+    let search = ScriptSearch::new(&args.goal, &preset, options).map_err(error)?;
+    match run_with_progress(&search, args.runs).map_err(error)? {
+        SearchOutcome::NotFound { cut_off } => {
+            let text = not_found_text(&search, args.runs, cut_off);
+            if is_piped {
+                out.error(&text)
+            } else {
+                out.print(&text)
+            }
+            Ok(EXIT_NOT_FOUND)
+        }
+        SearchOutcome::Found { run, preset } => {
+            let text = format!(
+                "# Found in run {run}, then shortened, by\n#   {}\n\n{}",
+                command_line(args),
+                preset.text
+            );
+            if is_piped {
+                return out.write_output(&text, None);
+            }
+            out.print(&found_text(&search, run, &preset));
+            let file = shell_quote(&save(&text, args, search.goal_name())?.to_string_lossy());
+            out.write_output(
+                &format!("Saved. Watch it, or read every event:\n  laggard {file}\n  laggard run {file}\n"),
+                None,
+            )
+        }
+    }
+}
+
+fn allowed_faults(names: &[String]) -> CliResult<Vec<FaultKind>> {
+    let known = FaultKind::ALL.map(FaultKind::name);
+    let fault = |name: &String| {
+        FaultKind::ALL.into_iter().find(|fault| fault.name() == name).ok_or_else(|| {
+            let near =
+                nearest(name, known).map_or_else(String::new, |near| format!("did you mean `{near}`? "));
+            format!(
+                "error: --faults {}: no such fault\nhelp: {near}write `none` alone, or some of {}",
+                quoted(name),
+                known.join(",")
+            )
+        })
+    };
+    match names {
+        [] => Ok(FaultKind::ALL.into()),
+        [only] if only == "none" => Ok(Vec::new()),
+        names => names.iter().map(fault).collect(),
+    }
+}
+
+fn run_with_progress(search: &ScriptSearch, runs: u64) -> Result<SearchOutcome, String> {
+    if !io::stderr().is_terminal() {
+        return search.run(&|_| ());
+    }
+    let line = |run| format!("run {run} of {runs}; Ctrl-C ends the search");
+    let width = line(runs).len();
+    let show = |text: &str| drop(io::stderr().write_all(format!("\r{text:width$}\r").as_bytes()));
+    let outcome = search.run(&|run| show(&line(run)));
+    show("");
+    outcome
+}
+
+fn found_text(search: &ScriptSearch, run: u64, preset: &FoundPreset) -> String {
+    let steps: Vec<String> = preset.steps.iter().map(|step| format!("  - {step}\n")).collect();
+    format!(
+        "Found in run {run}: {}. Shortened to {}:\n\n{}\n{}\n\n",
+        search.goal_name(),
+        pluralize(preset.commands as u64, "command"),
+        steps.concat(),
+        preset.sentence,
+    )
+}
+
+fn not_found_text(search: &ScriptSearch, runs: u64, cut_off: u64) -> String {
+    let names: Vec<&str> = search.faults().iter().map(|fault| fault.name()).collect();
+    let faults = if names.is_empty() { "none".to_owned() } else { names.join(", ") };
+    let cut_off = match cut_off {
+        0 => String::new(),
+        count => format!("{} had too many events and ended early.\n", pluralize(count, "run")),
+    };
+    format!(
+        "Not found in {}: {}. Allowed faults: {faults}.\n{cut_off}\
+         This proves nothing: the search tries only short random scripts. --runs and --seed try others.\n",
+        pluralize(runs, "run"),
+        search.goal_name(),
+    )
+}
+
+/// The arguments that decide the result, fit for a comment.
+fn command_line(args: &FindArgs) -> String {
+    let preset = if args.preset == "-" { "-".to_owned() } else { shell_quote(&args.preset) };
+    let mut words = vec![format!("laggard find {} {preset}", shell_quote(&args.goal))];
+    words.extend(args.set.iter().map(|change| format!("--set {}", shell_quote(change))));
+    words.extend((!args.faults.is_empty()).then(|| format!("--faults {}", args.faults.join(","))));
+    words.extend((args.runs != DEFAULT_RUNS).then(|| format!("--runs {}", args.runs)));
+    words.extend(args.seed.map(|seed| format!("--seed {seed}")));
+    words.join(" ").replace(|c: char| c.is_control() || is_forbidden(c), " ")
+}
+
+/// Never replaces a file. Without `-o` the name is `PRESET-GOAL.yaml`, with a number if that exists.
+fn save(text: &str, args: &FindArgs, goal: &str) -> CliResult<PathBuf> {
+    let preset = Path::new(&args.preset).file_stem().unwrap_or_default().to_string_lossy();
+    let parts: Vec<String> =
+        [&*preset, goal].into_iter().map(name_part).filter(|it| !it.is_empty()).collect();
+    let mut number = 1;
+    loop {
+        let suffix = if number == 1 { String::new() } else { format!("-{number}") };
+        let path = args.output.clone().unwrap_or_else(|| format!("{}{suffix}.yaml", parts.join("-")).into());
+        match write_whole_file(&path, text, WriteMode::New) {
+            Ok(()) => return Ok(path),
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(file_error(&path, &error)),
+            Err(_) if args.output.is_some() => return Err(exists_error(&path)),
+            Err(_) => number += 1,
+        }
+    }
+}
+
+fn name_part(text: &str) -> String {
+    let words: Vec<&str> =
+        text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+    words.join("-").chars().take(MAX_NAME_PART).collect()
+}
+
+fn exists_error(path: &Path) -> String {
+    format!(
+        "error: there is a file {} already\nhelp: remove it, or give -o another name",
+        quoted(&path.to_string_lossy())
+    )
+}

@@ -1,0 +1,105 @@
+//! The parts of a preset that a search keeps: system, cluster, network, clients, data, and the names of the keys.
+
+use std::sync::Arc;
+
+use serde_yaml::{Mapping, Value as Yaml};
+
+use crate::scenario::{Scenario, file::to_inline_yaml};
+
+/// In the order in which a found preset has them.
+const KEPT_SECTIONS: [&str; 5] = ["system", "cluster", "network", "clients", "data"];
+/// A longer map or list takes several lines.
+const LINE_WIDTH: usize = 100;
+
+/// The preset without its script, lesson, workload and expectations.
+///
+/// # Errors
+/// A sentence, if the scenario has no text.
+pub fn without_script(scenario: &Scenario) -> Result<Scenario, String> {
+    let head = format!("title: {}\nseed: {}\n", to_inline_yaml(&scenario.title), scenario.seed.0);
+    parse(&(head + &PresetSections::of(scenario)?.text(&scenario.keys)))
+}
+
+/// Reads a preset that the search wrote. The error is its first problem, with the help.
+pub(super) fn parse(text: &str) -> Result<Scenario, String> {
+    Scenario::from_text("the preset", text.as_bytes()).map_err(|problems| match problems.list() {
+        [] => problems.to_string(),
+        [first, ..] => match &first.help {
+            Some(help) => format!("{}\nhelp: {help}", first.message),
+            None => first.message.clone(),
+        },
+    })
+}
+
+/// The [`KEPT_SECTIONS`] of a preset, as it wrote them.
+#[derive(Debug, Clone)]
+pub(super) struct PresetSections(Mapping);
+
+impl PresetSections {
+    pub(super) fn of(scenario: &Scenario) -> Result<Self, String> {
+        // This resolves anchors, and quotes what another reader of YAML would take for a number.
+        let plain = scenario.with_changes(&[])?;
+        serde_yaml::from_str(&plain.text).map(Self).map_err(|error| error.to_string())
+    }
+
+    /// Adds a second client if there is only one. It has the levels, guarantees and route of the first.
+    pub(super) fn with_two_clients(&self, scenario: &Scenario) -> Self {
+        let [only] = &scenario.clients[..] else { return self.clone() };
+        let is_taken = |name: &str| {
+            let mut places = scenario.replicas.iter();
+            *only.name == *name || places.any(|it| *it.name == *name || it.zone.as_deref() == Some(name))
+        };
+        let written = self.0.get("clients").and_then(|clients| clients[0].as_mapping());
+        let named = |name: &str| {
+            let mut client = written.cloned().unwrap_or_default();
+            client.insert("name".into(), name.into());
+            Yaml::Mapping(client)
+        };
+        let mut sections = self.0.clone();
+        let clients = vec![named(&only.name), named(&unused_name("eve", is_taken))];
+        sections.insert("clients".into(), clients.into());
+        Self(sections)
+    }
+
+    pub(super) fn text(&self, keys: &[Arc<str>]) -> String {
+        let sections = KEPT_SECTIONS.iter().filter_map(|name| Some((name, self.0.get(name)?)));
+        let sections = sections.filter(|(_, value)| !value.is_null());
+        let text: String = sections.map(|(name, value)| block(&format!("{name}:"), value, "")).collect();
+        format!("{text}keys: {}\n", to_inline_yaml(&keys))
+    }
+}
+
+/// The keys of the preset, and a second one if there is only one.
+pub(super) fn at_least_two_keys(scenario: &Scenario) -> Vec<Arc<str>> {
+    let mut keys = scenario.keys.clone();
+    if let [only] = &scenario.keys[..] {
+        keys.push(unused_name("other", |name| **only == *name).into());
+    }
+    keys
+}
+
+fn unused_name(wanted: &str, is_taken: impl Fn(&str) -> bool) -> String {
+    let mut name = wanted.to_owned();
+    while is_taken(&name) {
+        name.push('2');
+    }
+    name
+}
+
+/// `head` is a key with its colon, or the dash of an item.
+fn block(head: &str, value: &Yaml, indent: &str) -> String {
+    let line = format!("{indent}{head} {}\n", to_inline_yaml(value));
+    let deeper = format!("{indent}  ");
+    let parts: Vec<String> = match value {
+        _ if line.len() <= LINE_WIDTH || head == "-" => return line,
+        Yaml::Mapping(map) => {
+            let entries = map.iter().filter(|(_, value)| !value.is_null());
+            entries.map(|(key, value)| block(&format!("{}:", to_inline_yaml(key)), value, &deeper)).collect()
+        }
+        Yaml::Sequence(items) if items.iter().any(Yaml::is_mapping) => {
+            items.iter().map(|item| block("-", item, &deeper)).collect()
+        }
+        _ => return line,
+    };
+    format!("{indent}{head}\n{}", parts.concat())
+}

@@ -1,0 +1,59 @@
+//! The faults that a search may use.
+
+use crate::action::{Command, NodeFault};
+
+/// A fault, together with the command that ends it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FaultKind {
+    Partition,
+    Crash,
+    Freeze,
+    Skew,
+    Promote,
+    Destroy,
+}
+
+impl FaultKind {
+    pub const ALL: [Self; 6] =
+        [Self::Partition, Self::Crash, Self::Freeze, Self::Skew, Self::Promote, Self::Destroy];
+
+    /// The name of its step in presets.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Partition => "partition",
+            Self::Crash => "crash",
+            Self::Freeze => "freeze",
+            Self::Skew => "skew",
+            Self::Promote => "promote",
+            Self::Destroy => "destroy",
+        }
+    }
+
+    pub(super) fn severity(self) -> FaultSeverity {
+        match self {
+            Self::Partition | Self::Crash | Self::Freeze | Self::Skew => FaultSeverity::Ordinary,
+            Self::Promote => FaultSeverity::Promotion,
+            Self::Destroy => FaultSeverity::LostDisk,
+        }
+    }
+}
+
+/// A search prefers mild faults. A careless promotion or a lost disk breaks almost any cluster, so they explain least.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum FaultSeverity {
+    NoFault,
+    Ordinary,
+    Promotion,
+    LostDisk,
+}
+
+impl FaultSeverity {
+    pub(super) fn of(command: &Command) -> Self {
+        match command {
+            Command::Submit(_) => Self::NoFault,
+            Command::Fault(NodeFault::Destroy, _) => Self::LostDisk,
+            Command::Promote(..) => Self::Promotion,
+            _ => Self::Ordinary,
+        }
+    }
+}

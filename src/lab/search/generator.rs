@@ -1,0 +1,275 @@
+//! Draws random schedules. Each first draws its own mix of clients, keys, replicas, faults and pauses, and leaves the rest out
+//! (Groce et al., Swarm Testing, 2012): an anomaly needs a few things to meet, and the others get in their way.
+
+use std::{collections::BTreeSet, ops::RangeInclusive, sync::Arc};
+
+use crate::{
+    action::{
+        CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault, PromotionMethod,
+        RoutingPolicy,
+    },
+    base::{ClientId, KeyId, NodeId, RandomStream, SimDuration},
+    data::{CrdtUpdate, Value, ValueKind},
+    net::{LatencyDistribution, PartitionShape},
+    scenario::Scenario,
+    sim::Simulation,
+};
+
+use super::{
+    fault_kind::FaultKind,
+    goal::GoalSubjects,
+    schedule::ScheduleStep::{self, Do, Pause},
+};
+
+/// No schedule has more commands.
+pub(super) const MAX_COMMANDS: usize = 10;
+/// One schedule uses at most this many replicas, and this many clients.
+const MAX_ACTORS: usize = 4;
+/// One more than [`MAX_COMMANDS`], since one may be the initial value.
+const COLOURS: [&str; 11] =
+    ["green", "red", "yellow", "purple", "orange", "teal", "pink", "brown", "grey", "white", "black"];
+const SKEWS: [SimDuration; 3] = [SimDuration::secs(1), SimDuration::secs(10), SimDuration::secs(60)];
+/// A pause is a time scale of the cluster times one of these.
+const PAUSE_PERCENTS: [u32; 6] = [25, 60, 110, 150, 220, 450];
+
+/// The parts of a cluster that schedules are made of.
+#[derive(Debug)]
+pub(super) struct ScheduleGenerator {
+    cluster: Arc<Scenario>,
+    goal: GoalSubjects,
+    /// The goal's keys, then the cluster's first two.
+    keys: Vec<KeyId>,
+    /// The replicas of these keys.
+    owners: Vec<NodeId>,
+    /// The time that a write takes to a replica: latencies and apply delays.
+    short_times: Vec<SimDuration>,
+    /// The time until something gives up or repairs: timeouts, failovers, gossip.
+    long_times: Vec<SimDuration>,
+}
+
+/// One schedule while it is drawn.
+struct ScheduleDraft<'a> {
+    generator: &'a ScheduleGenerator,
+    random: RandomStream,
+    clients: Vec<ClientId>,
+    keys: &'a [KeyId],
+    nodes: Vec<NodeId>,
+    faults: Vec<FaultKind>,
+    /// In percent: the share of reads among operations, and of deletes among writes.
+    reads: u64,
+    deletes: u64,
+    writes: usize,
+    /// The commands that end the present faults.
+    recoveries: Vec<Command>,
+}
+
+impl ScheduleGenerator {
+    pub(super) fn new(simulation: &Simulation, goal: GoalSubjects) -> Self {
+        let cluster = Arc::clone(simulation.scenario());
+        let mut keys = goal.keys.clone();
+        keys.extend([KeyId(0), KeyId(1)]);
+        let keys = distinct(keys);
+        let owners = distinct(keys.iter().flat_map(|key| simulation.owners(*key)).collect());
+        let (settings, network) = (&cluster.settings, &cluster.network);
+        let links = network.profiles().into_iter().map(|link| &link.delay);
+        let applies = settings.sql().into_iter().flat_map(|policy| &policy.apply);
+        let short = links.chain(applies).map(LatencyDistribution::typical);
+        let periods =
+            [settings.anti_entropy.map(|it| it.every), settings.protocol.hints().map(|it| it.replay_every)];
+        let long = [settings.timeout, settings.protocol.reaction_time()];
+        let scales = |times: Vec<SimDuration>| {
+            let times = distinct(times.into_iter().filter(|time| time.0 > 0).collect());
+            if times.is_empty() { vec![SimDuration::millis(1)] } else { times }
+        };
+        let short_times = scales(short.collect());
+        let long_times = scales(long.into_iter().chain(periods.into_iter().flatten()).collect());
+        Self { cluster, goal, keys, owners, short_times, long_times }
+    }
+
+    /// The value of the write with this index in its schedule. It differs from the key's initial value.
+    pub(super) fn value(&self, key: KeyId, index: usize) -> Value {
+        let initial = self.cluster.initial.iter().find(|(known, _)| *known == key).map(|(_, value)| value);
+        if let Some(Value::Number(number)) = initial {
+            return Value::Number(number.wrapping_add(i64::try_from(index + 1).unwrap_or_default()));
+        }
+        let colours = COLOURS.into_iter().map(Value::text);
+        colours.filter(|colour| Some(colour) != initial).nth(index).unwrap_or(Value::Number(0))
+    }
+
+    /// Pauses as long as a client usually waits for an answer: a round trip, or the timeout.
+    pub(super) fn waits(&self) -> [SimDuration; 2] {
+        [self.short_times[0].scaled(200), self.cluster.settings.timeout]
+    }
+
+    /// A number of commands from this range, and pauses between and after them.
+    pub(super) fn draw(
+        &self,
+        random: RandomStream,
+        faults: &[FaultKind],
+        commands: &RangeInclusive<usize>,
+    ) -> Vec<ScheduleStep> {
+        let mut draft = ScheduleDraft::new(self, random, faults);
+        let commands = commands.start() + draft.random.index(commands.end() - commands.start() + 1);
+        let (fault_share, pause_share) = (draft.pick(&[20, 35, 50]), draft.pick(&[15, 50, 85]));
+        let long_share =
+            if draft.faults.is_empty() { draft.pick(&[0, 0, 20]) } else { draft.pick(&[0, 30, 60]) };
+        let mut steps = Vec::new();
+        for left in (0..commands).rev() {
+            let is_fault = !draft.faults.is_empty() && draft.chance(fault_share);
+            let recovers = !draft.recoveries.is_empty() && draft.chance(if left == 0 { 50 } else { 20 });
+            steps.push(Do(if recovers {
+                draft.recovery()
+            } else if is_fault {
+                draft.fault()
+            } else {
+                draft.operation()
+            }));
+            if left == 0 || draft.chance(pause_share) {
+                let times = if draft.chance(long_share) { &self.long_times } else { &self.short_times };
+                steps.push(draft.pause(times));
+            }
+        }
+        // Timeouts, lost writes and failovers come to light after the last command.
+        if draft.chance(long_share + 10) {
+            steps.push(draft.pause(&self.long_times));
+        }
+        steps
+    }
+}
+
+impl<'a> ScheduleDraft<'a> {
+    fn new(generator: &'a ScheduleGenerator, mut random: RandomStream, faults: &[FaultKind]) -> Self {
+        let (cluster, goal) = (&generator.cluster, &generator.goal);
+        let mut clients = goal.clients.clone();
+        for _ in 0..=random.index(MAX_ACTORS) {
+            clients.push(ClientId::at(random.index(cluster.clients.len())));
+        }
+        let count = cluster.replicas.len();
+        let mut nodes: Vec<NodeId> = (0..count.min(MAX_ACTORS)).map(NodeId::at).collect();
+        if count > MAX_ACTORS {
+            // The first replica is the usual primary, so it stays more often.
+            for node in nodes.iter_mut().skip(random.index(2)) {
+                let owner = generator.owners[random.index(generator.owners.len())];
+                *node = if random.below(4) == 0 { NodeId::at(random.index(count)) } else { owner };
+            }
+        }
+        let keys = if random.below(2) == 0 { &generator.keys[..1] } else { &generator.keys[..] };
+        let faults = faults.iter().copied().filter(|_| faults.len() == 1 || random.below(5) < 2).collect();
+        let (reads, deletes) = ([0, 35, 50, 65][random.index(4)], [0, 0, 0, 30][random.index(4)]);
+        Self {
+            generator,
+            random,
+            clients,
+            keys,
+            nodes,
+            faults,
+            reads,
+            deletes,
+            writes: 0,
+            recoveries: Vec::new(),
+        }
+    }
+
+    fn chance(&mut self, percent: u64) -> bool {
+        self.random.below(100) < percent
+    }
+
+    fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
+        choices[self.random.index(choices.len())]
+    }
+
+    fn node(&mut self) -> NodeId {
+        self.nodes[self.random.index(self.nodes.len())]
+    }
+
+    fn pause(&mut self, times: &[SimDuration]) -> ScheduleStep {
+        Pause(self.pick(times).scaled(self.pick(&PAUSE_PERCENTS)))
+    }
+
+    fn operation(&mut self) -> Command {
+        let (client, key) = (self.clients[self.random.index(self.clients.len())], self.pick(self.keys));
+        let action = if self.chance(self.reads) { KeyOperation::Read } else { self.write(key) };
+        // A named replica would bypass the balancer or the sticky session that the preset asks about.
+        let route = self.generator.cluster.clients[client.index()].policy.effective_route();
+        let node = (route == RoutingPolicy::Fixed && self.chance(75)).then(|| self.node());
+        Command::Submit(ClientOperation { client, node, key, action, level: None, wait: None })
+    }
+
+    fn write(&mut self, key: KeyId) -> KeyOperation {
+        let (generator, removes) = (self.generator, self.chance(self.deletes));
+        let wanted = &generator.goal.values;
+        let value = if !wanted.is_empty() && self.chance(50) {
+            wanted[self.random.index(wanted.len())].clone()
+        } else {
+            generator.value(key, if removes { self.writes.saturating_sub(1) } else { self.writes })
+        };
+        self.writes += usize::from(!removes);
+        KeyOperation::Update(match generator.cluster.settings.kind(key) {
+            ValueKind::Value | ValueKind::Register(_) => {
+                let value = if removes { Value::Tombstone } else { value };
+                return KeyOperation::Write { value, context: CausalContext::Last, stamp: None };
+            }
+            ValueKind::Counter if removes => CrdtUpdate::Decrement(1),
+            ValueKind::Counter | ValueKind::GrowCounter => CrdtUpdate::Increment(1),
+            ValueKind::Set if removes => CrdtUpdate::Remove(value),
+            ValueKind::Set => CrdtUpdate::Add(value),
+        })
+    }
+
+    fn recovery(&mut self) -> Command {
+        self.recoveries.swap_remove(self.random.index(self.recoveries.len()))
+    }
+
+    fn fault(&mut self) -> Command {
+        let (index, node) = (self.random.index(self.faults.len()), self.node());
+        let until = |fault, end| (Command::Fault(fault, node), Some(Command::Fault(end, node)));
+        let (fault, recovery) = match self.faults[index] {
+            FaultKind::Partition => (self.partition(node), Some(Command::Heal(HealTarget::All))),
+            FaultKind::Crash => until(NodeFault::Crash, NodeFault::Restart),
+            FaultKind::Destroy => until(NodeFault::Destroy, NodeFault::Restart),
+            FaultKind::Freeze => until(NodeFault::Freeze, NodeFault::Thaw),
+            FaultKind::Promote => (Command::Promote(node, PromotionMethod::Hand), None),
+            FaultKind::Skew => {
+                // Only once: a `skew` step counts from the one before it, but each step is encoded by itself.
+                self.faults.remove(index);
+                let by = self.pick(&SKEWS).0.cast_signed() * self.pick(&[-1, 1]);
+                let offset = self.generator.cluster.replicas[node.index()].skew.saturating_add(by);
+                (Command::Skew { node, offset }, None)
+            }
+        };
+        let recovery = recovery.filter(|recovery| !self.recoveries.contains(recovery));
+        self.recoveries.extend(recovery);
+        fault
+    }
+
+    fn partition(&mut self, node: NodeId) -> Command {
+        let (cluster, other) = (&self.generator.cluster, self.node());
+        let zone = |node: NodeId| &cluster.replicas[node.index()].zone;
+        let shape = match self.random.below(6) {
+            0 if other != node => PartitionShape::Link(node, other),
+            1 if other != node => PartitionShape::OneWay { from: node, to: other },
+            2 if other != node && cluster.replicas.len() > 3 => {
+                PartitionShape::Groups(vec![vec![node, other]])
+            }
+            3 if zone(other) != zone(node) => {
+                let all = (0..cluster.replicas.len()).map(NodeId::at);
+                PartitionShape::Groups(vec![all.filter(|member| zone(*member) == zone(node)).collect()])
+            }
+            _ => return isolate(cluster, node),
+        };
+        Command::Partition { name: None, shape }
+    }
+}
+
+/// The command of an `isolate` step.
+pub(super) fn isolate(cluster: &Scenario, node: NodeId) -> Command {
+    let name = Some(Arc::clone(&cluster.replicas[node.index()].name));
+    Command::Partition { name, shape: PartitionShape::Isolate(node) }
+}
+
+/// Keeps the first of equal items.
+fn distinct<T: Ord + Copy>(mut items: Vec<T>) -> Vec<T> {
+    let mut seen = BTreeSet::new();
+    items.retain(|item| seen.insert(*item));
+    items
+}

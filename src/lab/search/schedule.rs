@@ -1,0 +1,99 @@
+//! A schedule is a seed and a list of commands and pauses. It plays exactly as the same steps of a preset do.
+
+use std::sync::Arc;
+
+use crate::{
+    action::{Command, KeyOperation},
+    base::{Seed, SimDuration},
+    lab::script::RunTarget,
+    scenario::Scenario,
+    timeline::{CommandSource, Timeline},
+};
+
+use super::{fault_kind::FaultSeverity, goal::SearchGoal};
+
+/// A run ends after this many steps of the simulation: a long pause of a large cluster is full of idle gossip.
+const MAX_RUN_STEPS: u64 = 20_000;
+
+#[derive(Debug, Clone, PartialEq)]
+pub(super) enum ScheduleStep {
+    Do(Command),
+    Pause(SimDuration),
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Schedule {
+    pub(super) seed: Seed,
+    pub(super) steps: Vec<ScheduleStep>,
+}
+
+#[derive(Debug)]
+pub(super) enum PlayResult {
+    /// The goal holds after this many steps, where the timeline stands.
+    Reached(usize, Box<Timeline>),
+    Missed,
+    /// The run needed more than [`MAX_RUN_STEPS`].
+    CutOff,
+}
+
+impl Schedule {
+    pub(super) fn commands(&self) -> impl Iterator<Item = &Command> {
+        self.steps.iter().filter_map(|step| match step {
+            ScheduleStep::Do(command) => Some(command),
+            ScheduleStep::Pause(_) => None,
+        })
+    }
+
+    pub(super) fn severity(&self) -> FaultSeverity {
+        self.commands().map(FaultSeverity::of).max().unwrap_or(FaultSeverity::NoFault)
+    }
+
+    /// Judges the goal after each step. Skips a command that the simulation refuses.
+    pub(super) fn play(&self, cluster: &Arc<Scenario>, goal: &SearchGoal) -> PlayResult {
+        let mut timeline = Timeline::new(Arc::clone(cluster), self.seed);
+        for (index, step) in self.steps.iter().enumerate() {
+            if let Err(end) = perform(step, &mut timeline) {
+                return end;
+            }
+            if goal.is_reached(&timeline) {
+                return PlayResult::Reached(index + 1, Box::new(timeline));
+            }
+        }
+        PlayResult::Missed
+    }
+
+    /// The schedule up to the step after which the goal holds; `None` if it never does.
+    pub(super) fn up_to_goal(mut self, cluster: &Arc<Scenario>, goal: &SearchGoal) -> Option<Self> {
+        let PlayResult::Reached(steps, _) = self.play(cluster, goal) else { return None };
+        self.steps.truncate(steps);
+        Some(self)
+    }
+}
+
+/// As in a script, an operation waits for its client's previous answer, and a read for its own.
+fn perform(step: &ScheduleStep, timeline: &mut Timeline) -> Result<(), PlayResult> {
+    let answer = |client, timeline: &mut Timeline| {
+        reach(&RunTarget::Answer { client, since: timeline.position().at }, timeline)
+    };
+    match step {
+        ScheduleStep::Pause(span) => reach(&RunTarget::Time(timeline.position().at + *span), timeline),
+        ScheduleStep::Do(command) => {
+            let operation = if let Command::Submit(operation) = command { Some(operation) } else { None };
+            operation.map_or(Ok(()), |operation| answer(operation.client, timeline))?;
+            drop(timeline.apply(command.clone(), CommandSource::Program));
+            let read = operation.filter(|operation| operation.action == KeyOperation::Read);
+            read.map_or(Ok(()), |read| answer(read.client, timeline))
+        }
+    }
+}
+
+fn reach(target: &RunTarget, timeline: &mut Timeline) -> Result<(), PlayResult> {
+    while timeline.position().step < MAX_RUN_STEPS {
+        match target.state(timeline) {
+            Some(true) => return Ok(()),
+            Some(false) => return Err(PlayResult::Missed),
+            None => target.advance(timeline, target.limit()),
+        };
+    }
+    Err(PlayResult::CutOff)
+}

@@ -1,0 +1,196 @@
+//! `laggard find`: it reaches each anomaly with a short script, and the saved preset really shows it.
+
+use std::{
+    fs,
+    num::NonZeroUsize,
+    path::{Path, PathBuf},
+    process::{Command as Program, Output},
+    sync::Arc,
+};
+
+use laggard::{
+    action::{Command, SessionGuarantee},
+    base::Seed,
+    check::AnomalyKind,
+    lab::{
+        self,
+        search::{FaultKind, ScriptSearch, SearchOptions, SearchOutcome},
+    },
+    scenario::{Scenario, StepAction},
+};
+
+const QUORUM: &str = "system: cassandra\ncluster: {replication: {leaderless: {write: quorum, read: quorum}}}";
+
+fn parse(text: &str) -> Arc<Scenario> {
+    Arc::new(Scenario::from_text("test", text.as_bytes()).unwrap_or_else(|why| panic!("{why}\n{text}")))
+}
+
+fn search(goal: &str, preset: &str, faults: &[FaultKind], runs: u64) -> SearchOutcome {
+    let threads = NonZeroUsize::new(2).expect("not zero");
+    let options = SearchOptions { runs, seed: Seed(0), faults: faults.to_vec(), threads };
+    let search = ScriptSearch::new(goal, &parse(&format!("title: Test\n{preset}\n")), options);
+    search.and_then(|search| search.run(&|_| ())).unwrap_or_else(|why| panic!("{goal} in {preset}: {why}"))
+}
+
+/// The saved preset, read again. It passes `check`.
+fn found(goal: &str, preset: &str, faults: &[FaultKind]) -> Arc<Scenario> {
+    let SearchOutcome::Found { preset: saved, .. } = search(goal, preset, faults, 100_000) else {
+        panic!("{goal} is not found in {preset}")
+    };
+    let scenario = parse(&saved.text);
+    let report = lab::run(&scenario, scenario.seed, |_, _| ());
+    assert!(report.exit_code() == 0 && !report.findings.is_empty(), "{}", saved.text);
+    assert_eq!(saved.commands, commands(&scenario).len());
+    scenario
+}
+
+fn commands(scenario: &Scenario) -> Vec<&Command> {
+    let commands = scenario.script.iter().filter_map(|step| match &step.action {
+        StepAction::Do(command) | StepAction::Request { command, .. } => Some(command),
+        _ => None,
+    });
+    commands.collect()
+}
+
+fn faults(scenario: &Scenario) -> Vec<&'static str> {
+    let faults = commands(scenario).into_iter().filter(|command| !matches!(command, Command::Submit(_)));
+    faults.map(Command::name).collect()
+}
+
+fn shows(scenario: &Arc<Scenario>, kind: AnomalyKind) -> bool {
+    lab::run(scenario, scenario.seed, |_, _| ()).timeline.ledger().anomalies().of(kind).is_some()
+}
+
+/// Systems that can show the anomaly, each with the commands of the shortest known script.
+fn systems(kind: AnomalyKind) -> &'static [(&'static str, usize)] {
+    match kind {
+        AnomalyKind::StaleRead => &[("cassandra", 2), ("postgres", 2), ("dynamodb", 2)],
+        AnomalyKind::Broken(SessionGuarantee::ReadYourWrites) => &[("redis", 2), ("mariadb", 2)],
+        AnomalyKind::Broken(SessionGuarantee::MonotonicReads) => &[("cassandra", 3), ("postgres", 3)],
+        AnomalyKind::Broken(SessionGuarantee::MonotonicWrites) => &[("cassandra", 2), ("couchdb", 2)],
+        AnomalyKind::Broken(SessionGuarantee::WritesFollowReads) => &[("cassandra", 3), ("couchdb", 3)],
+        AnomalyKind::LostWrite => &[("cassandra", 2), ("redis", 2), ("postgres", 2)],
+        AnomalyKind::SplitBrain => &[("redis", 3), ("postgres", 3)],
+        AnomalyKind::Unavailable => &[("mongodb", 2), ("riak", 2)],
+    }
+}
+
+#[test]
+fn each_anomaly_is_found_in_real_systems_with_at_most_five_commands() {
+    for kind in AnomalyKind::ALL {
+        for (system, shortest) in systems(kind) {
+            let scenario = found(kind.name(), &format!("system: {system}"), &FaultKind::ALL);
+            assert!(shows(&scenario, kind), "{}", scenario.text);
+            assert!(commands(&scenario).len() <= *shortest.min(&5), "{}", scenario.text);
+        }
+    }
+}
+
+#[test]
+fn the_mildest_cause_wins_and_only_allowed_faults_are_used() {
+    let all = &FaultKind::ALL;
+    assert_eq!(faults(&found("violated: monotonic_reads", "system: cassandra", all)), [""; 0]);
+    assert!(!faults(&found("lost write", "system: redis", all)).contains(&"destroy"));
+    let failover = found("split brain", "system: redis", &[FaultKind::Partition]);
+    assert_eq!((faults(&failover), commands(&failover).len()), (vec!["partition"], 3));
+    assert!(shows(&failover, AnomalyKind::SplitBrain));
+}
+
+#[test]
+fn quorums_have_no_stale_read_until_a_clock_is_wrong() {
+    assert!(matches!(search("stale read", QUORUM, &[], 3_000), SearchOutcome::NotFound { cut_off: 0 }));
+    assert_eq!(faults(&found("stale read", QUORUM, &[FaultKind::Skew])), ["clock skew"]);
+}
+
+#[test]
+fn clients_keep_their_routes_and_the_added_one_has_the_guarantees_of_the_first() {
+    let token = "clients: [{name: ann, guarantees: [read_your_writes]}]";
+    let balanced = "system: postgres\ncluster: {replication: {postgres: {reads_from: primary}}}\n\
+                    clients: [{name: web, route: round_robin}]";
+    for preset in [token, balanced] {
+        let outcome = search("read your writes", preset, &[], 1_000);
+        assert!(matches!(outcome, SearchOutcome::NotFound { .. }), "{outcome:?}");
+    }
+}
+
+#[test]
+fn a_client_or_key_is_added_only_if_the_script_needs_it() {
+    let sizes = |goal| {
+        let scenario = found(goal, "system: cassandra\nclients: [{name: ann}]\ndata: {cart: old}", &[]);
+        (scenario.clients.len(), scenario.keys.len())
+    };
+    assert_eq!([sizes("stale read"), sizes("lost write")], [(1, 1), (2, 1)]);
+}
+
+#[test]
+fn a_goal_may_name_keys_and_values_and_may_hold_only_for_a_moment() {
+    let goal = "all: [{replica: n2, key: c, holds: tea}, {replica: n1, key: c, holds: null}]";
+    let scenario = found(goal, "keys: [a, b, c]", &[]);
+    assert_eq!((commands(&scenario).len(), scenario.expect.len()), (1, 0));
+    assert_eq!(found("not linearizable", "system: cassandra", &[]).expect.len(), 1);
+}
+
+fn folder(name: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("find-{name}"));
+    drop(fs::remove_dir_all(&folder));
+    fs::create_dir_all(&folder).expect("a folder");
+    folder
+}
+
+fn laggard(folder: &Path, arguments: &[&str]) -> Output {
+    Program::new(env!("CARGO_BIN_EXE_laggard"))
+        .args(arguments)
+        .current_dir(folder)
+        .output()
+        .expect("a program")
+}
+
+#[test]
+fn threads_do_not_change_the_result() {
+    let folder = folder("threads");
+    for (goal, preset) in [("lost_writes: 2", "lossy-network"), ("split brain", "redis-failover")] {
+        let on = |threads| {
+            laggard(&folder, &["find", goal, preset, "--runs", "800", "-o", "-", "--threads", threads])
+        };
+        let (one, three) = (on("1"), on("3"));
+        assert!(one.status.success() && one.stderr.is_empty(), "{one:?}");
+        assert_eq!(one, three);
+    }
+}
+
+#[test]
+fn the_file_passes_check_and_no_file_is_replaced() {
+    let folder = folder("files");
+    let status = |arguments: &[&str]| laggard(&folder, arguments).status.code();
+    let find = ["find", "stale read", "lesson-quorum", "--set", "levels=one"];
+    assert_eq!([status(&find), status(&find)], [Some(0); 2]);
+    let files = ["lesson-quorum-stale-read.yaml", "lesson-quorum-stale-read-2.yaml"];
+    assert_eq!(status(&["check", files[0], files[1]]), Some(0));
+    fs::write(folder.join("mine.yaml"), "mine").expect("writable");
+    assert_eq!(status(&["find", "stale read", "favorite-color", "-o", "mine.yaml"]), Some(2));
+    assert_eq!(fs::read_to_string(folder.join("mine.yaml")).expect("readable"), "mine");
+    assert_eq!(status(&["find", "stale read", "chain", "--faults", "none", "--runs", "50"]), Some(1));
+    assert_eq!(fs::read_dir(&folder).expect("a folder").count(), 3);
+}
+
+#[test]
+fn malformed_and_trivial_goals_are_refused() {
+    let folder = folder("refused");
+    let malformed = [
+        "",
+        "stale raed",
+        "violated: monotonic",
+        "stale_reads: [",
+        "primary: nobody",
+        "{refused: 1}, settled",
+    ];
+    let pointless = ["converged", "stale_reads: 0", "history: linearizable", "split brain"];
+    for goal in malformed.into_iter().chain(pointless) {
+        let output = laggard(&folder, &["find", goal, "favorite-color"]);
+        assert!(output.status.code() == Some(2) && output.stdout.is_empty(), "{goal}: {output:?}");
+    }
+    assert_eq!(
+        laggard(&folder, &["find", "stale read", "quorum", "--faults", "fire"]).status.code(),
+        Some(2)
+    );
+}
