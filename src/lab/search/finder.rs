@@ -29,12 +29,12 @@ use super::{
 
 /// The first runs have no faults: this many, or a quarter of all if that is less.
 const RUNS_WITHOUT_FAULTS: u64 = 1_000;
-/// The most runs of each further search for a simpler script.
+/// The runs of a further search for a simpler script.
 const SIMPLIFYING_RUNS: u64 = 5_000;
 /// The length of schedules. The goal is judged after each step, so they cover shorter ones.
 const COMMANDS: RangeInclusive<usize> = 3..=MAX_COMMANDS;
-/// Milder faults are worth more commands, up to this number.
-const SHORT_SCRIPT: usize = 5;
+/// People follow a script of this length. Within it, milder faults count more than fewer commands.
+const SHORT_SCRIPTS: RangeInclusive<usize> = 3..=5;
 const PROGRESS_INTERVAL: u64 = 500;
 
 #[derive(Debug, Clone)]
@@ -134,27 +134,28 @@ impl ScriptSearch {
         }
     }
 
-    /// Shrinking keeps the cause of an anomaly. New searches look for other causes: with milder faults, then with fewer commands.
+    /// Shrinking keeps the cause of an anomaly. New searches look for other causes: short ones, milder ones, shorter ones.
     fn simplest(&self, schedule: Schedule) -> Schedule {
         let shrinker =
             ScheduleShrinker { cluster: &self.cluster, goal: &self.goal, generator: &self.generator };
         let mut number = 0;
-        let mut search = |severity: FaultSeverity, commands: RangeInclusive<usize>| {
+        let mut search = |severity: FaultSeverity, commands: RangeInclusive<usize>, runs: u64| {
             number += 1;
             let faults = self.faults().iter().copied().filter(|fault| fault.severity() <= severity).collect();
-            let round =
-                SearchRound { number, runs: self.options.runs.min(SIMPLIFYING_RUNS), faults, commands };
+            let round = SearchRound { number, runs: runs.min(self.options.runs), faults, commands };
             self.first_success(&round, &|_| ()).ok().map(|(_, schedule)| shrinker.shrink(schedule))
         };
         let mut best = shrinker.shrink(schedule);
-        for milder in [FaultSeverity::Ordinary, FaultSeverity::Promotion] {
+        if best.commands().count() > *SHORT_SCRIPTS.end() {
+            best = search(FaultSeverity::LostDisk, SHORT_SCRIPTS, 4 * SIMPLIFYING_RUNS).unwrap_or(best);
+        }
+        for milder in [FaultSeverity::NoFault, FaultSeverity::Ordinary, FaultSeverity::Promotion] {
             if best.severity() > milder {
-                let longest = best.commands().count().max(SHORT_SCRIPT);
-                best = search(milder, *COMMANDS.start()..=longest).unwrap_or(best);
+                best = search(milder, SHORT_SCRIPTS, SIMPLIFYING_RUNS).unwrap_or(best);
             }
         }
         while let fewer @ 1.. = best.commands().count().saturating_sub(1)
-            && let Some(shorter) = search(best.severity(), fewer..=fewer)
+            && let Some(shorter) = search(best.severity(), fewer..=fewer, SIMPLIFYING_RUNS)
         {
             best = shorter;
         }

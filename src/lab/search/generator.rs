@@ -18,7 +18,10 @@ use crate::{
 use super::{
     fault_kind::FaultKind,
     goal::GoalSubjects,
-    schedule::ScheduleStep::{self, Do, Pause},
+    schedule::{
+        ScheduleStep::{self, Do, Pause},
+        stamped_key,
+    },
 };
 
 /// No schedule has more commands.
@@ -55,6 +58,8 @@ struct ScheduleDraft<'a> {
     keys: &'a [KeyId],
     nodes: Vec<NodeId>,
     faults: Vec<FaultKind>,
+    /// The replica that most faults hit.
+    victim: NodeId,
     /// In percent: the share of reads among operations, and of deletes among writes.
     reads: u64,
     deletes: u64,
@@ -110,27 +115,35 @@ impl ScheduleGenerator {
     ) -> Vec<ScheduleStep> {
         let mut draft = ScheduleDraft::new(self, random, faults);
         let commands = commands.start() + draft.random.index(commands.end() - commands.start() + 1);
-        let (fault_share, pause_share) = (draft.pick(&[20, 35, 50]), draft.pick(&[15, 50, 85]));
-        let long_share =
-            if draft.faults.is_empty() { draft.pick(&[0, 0, 20]) } else { draft.pick(&[0, 30, 60]) };
+        let (fault_share, pause_share) = (draft.pick(&[5, 25, 50]), draft.pick(&[15, 50, 85]));
+        let long_share = draft.pick(&[0, 0, 20]);
+        // A failover takes long, and so does the repair after a fault.
+        let failover_share = if draft.faults.is_empty() { 0 } else { draft.pick(&[0, 40, 90]) };
         let mut steps = Vec::new();
         for left in (0..commands).rev() {
-            let is_fault = !draft.faults.is_empty() && draft.chance(fault_share);
-            let recovers = !draft.recoveries.is_empty() && draft.chance(if left == 0 { 50 } else { 20 });
-            steps.push(Do(if recovers {
+            let is_fault =
+                !draft.faults.is_empty() && draft.chance(if steps.is_empty() { 50 } else { fault_share });
+            let recovers = !draft.recoveries.is_empty() && draft.chance(if left == 0 { 35 } else { 15 });
+            let command = if recovers {
                 draft.recovery()
             } else if is_fault {
                 draft.fault()
             } else {
                 draft.operation()
-            }));
-            if left == 0 || draft.chance(pause_share) {
-                let times = if draft.chance(long_share) { &self.long_times } else { &self.short_times };
-                steps.push(draft.pause(times));
+            };
+            // Two such writes must not share an instant.
+            if stamped_key(&command, &self.cluster).is_some() && matches!(steps.last(), Some(Do(_))) {
+                steps.push(Pause(SimDuration::micros(10)));
+            }
+            steps.push(Do(command));
+            if draft.chance(if is_fault || recovers { failover_share } else { long_share }) {
+                steps.push(draft.pause(&self.long_times));
+            } else if left == 0 || draft.chance(pause_share) {
+                steps.push(draft.pause(&self.short_times));
             }
         }
         // Timeouts, lost writes and failovers come to light after the last command.
-        if draft.chance(long_share + 10) {
+        if draft.chance(20) {
             steps.push(draft.pause(&self.long_times));
         }
         steps
@@ -153,6 +166,7 @@ impl<'a> ScheduleDraft<'a> {
                 *node = if random.below(4) == 0 { NodeId::at(random.index(count)) } else { owner };
             }
         }
+        let victim = nodes[random.index(nodes.len()) * random.index(2)];
         let keys = if random.below(2) == 0 { &generator.keys[..1] } else { &generator.keys[..] };
         let faults = faults.iter().copied().filter(|_| faults.len() == 1 || random.below(5) < 2).collect();
         let (reads, deletes) = ([0, 35, 50, 65][random.index(4)], [0, 0, 0, 30][random.index(4)]);
@@ -163,6 +177,7 @@ impl<'a> ScheduleDraft<'a> {
             keys,
             nodes,
             faults,
+            victim,
             reads,
             deletes,
             writes: 0,
@@ -221,7 +236,12 @@ impl<'a> ScheduleDraft<'a> {
     }
 
     fn fault(&mut self) -> Command {
-        let (index, node) = (self.random.index(self.faults.len()), self.node());
+        let index = self.random.index(self.faults.len());
+        let node = if self.faults[index] != FaultKind::Promote && self.chance(60) {
+            self.victim
+        } else {
+            self.node()
+        };
         let until = |fault, end| (Command::Fault(fault, node), Some(Command::Fault(end, node)));
         let (fault, recovery) = match self.faults[index] {
             FaultKind::Partition => (self.partition(node), Some(Command::Heal(HealTarget::All))),

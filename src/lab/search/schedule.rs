@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::{
-    action::{Command, KeyOperation},
-    base::{Seed, SimDuration},
+    action::{ClientOperation, Command, KeyOperation},
+    base::{KeyId, Seed, SimDuration},
     lab::script::RunTarget,
     scenario::Scenario,
     timeline::{CommandSource, Timeline},
@@ -80,11 +80,29 @@ fn perform(step: &ScheduleStep, timeline: &mut Timeline) -> Result<(), PlayResul
         ScheduleStep::Do(command) => {
             let operation = if let Command::Submit(operation) = command { Some(operation) } else { None };
             operation.map_or(Ok(()), |operation| answer(operation.client, timeline))?;
+            if has_equal_stamp(command, timeline) {
+                return Err(PlayResult::Missed);
+            }
             drop(timeline.apply(command.clone(), CommandSource::Program));
             let read = operation.filter(|operation| operation.action == KeyOperation::Read);
             read.map_or(Ok(()), |read| answer(read.client, timeline))
         }
     }
+}
+
+/// The key of a write if timestamps decide between its versions.
+pub(super) fn stamped_key(command: &Command, cluster: &Scenario) -> Option<KeyId> {
+    let Command::Submit(ClientOperation { key, action: KeyOperation::Write { .. }, .. }) = command else {
+        return None;
+    };
+    cluster.settings.conflict_resolution(*key).uses_timestamps().then_some(*key)
+}
+
+/// Only simulated clients write twice in the same nanosecond. The tie of the stamps would hide the causes that real clusters have.
+fn has_equal_stamp(command: &Command, timeline: &Timeline) -> bool {
+    let key = |command| stamped_key(command, timeline.simulation().scenario());
+    let mut now = timeline.log().iter().filter(|logged| logged.at.at == timeline.position().at);
+    key(command).is_some() && now.any(|logged| key(&logged.command) == key(command))
 }
 
 fn reach(target: &RunTarget, timeline: &mut Timeline) -> Result<(), PlayResult> {

@@ -96,6 +96,9 @@ impl ScheduleShrinker<'_> {
                     .push(joined_pauses(steps[..index].iter().chain([&simpler]).chain(&steps[index + 1..])));
             }
         }
+        // A short pause at the end may replace a long one before it.
+        let wait = Pause(self.generator.waits()[0]);
+        variants.extend(shorter.iter().map(|steps| joined_pauses(steps.iter().chain([&wait]))));
         variants.push(self.with_usual_values(steps));
         let mut variants: Vec<Schedule> =
             variants.into_iter().map(|steps| Schedule { seed: *seed, steps }).collect();
@@ -110,7 +113,8 @@ impl ScheduleShrinker<'_> {
         let isolated = |nodes: &[NodeId]| nodes.iter().map(|node| Do(isolate(self.cluster, *node))).collect();
         match step {
             Pause(pause) => {
-                let round = round_pauses().take_while(|round| round.0 / 3 <= pause.0);
+                let round =
+                    round_pauses().take_while(|round| round.0 / 3 <= pause.0.max(SimDuration::millis(1).0));
                 let units = (0..pause.0.max(1).ilog10()).rev().map(|exponent| 10_u64.pow(exponent + 1));
                 let rounded =
                     units.flat_map(|unit| [pause.0 / unit * unit, (pause.0 / unit + 1).saturating_mul(unit)]);
