@@ -50,9 +50,9 @@ pub(super) fn find(args: &FindArgs, out: &mut ConsoleOutput) -> CliResult {
         SearchOutcome::NotFound { cut_off } => {
             let text = not_found_text(&search, args.runs, cut_off);
             if is_piped {
-                out.error(&text)
+                out.error(&text);
             } else {
-                out.print(&text)
+                out.print(&text);
             }
             Ok(EXIT_NOT_FOUND)
         }
@@ -68,7 +68,7 @@ pub(super) fn find(args: &FindArgs, out: &mut ConsoleOutput) -> CliResult {
             out.print(&found_text(&search, run, &preset));
             let file = shell_quote(&save(&text, args, search.goal_name())?.to_string_lossy());
             out.write_output(
-                &format!("Saved. Watch it, or read every event:\n  laggard {file}\n  laggard run {file}\n"),
+                &format!("Saved. Watch it (n plays the script), or read every event:\n  laggard {file}\n  laggard run {file}\n"),
                 None,
             )
         }
@@ -127,7 +127,7 @@ fn not_found_text(search: &ScriptSearch, runs: u64, cut_off: u64) -> String {
     };
     format!(
         "Not found in {}: {}. Allowed faults: {faults}.\n{cut_off}\
-         This proves nothing: the search tries only short random scripts. --runs and --seed try others.\n",
+         This proves nothing: the search tries only short random scripts.\n--runs and --seed try others.\n",
         pluralize(runs, "run"),
         search.goal_name(),
     )

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::{
     action::{Condition, HistoryModel, ReadCondition, ReplicaCondition},
     base::{ClientId, KeyId},
-    check::AnomalyKind,
+    check::{Anomaly, AnomalyKind},
     data::Value,
     scenario::{
         Scenario,
@@ -123,7 +123,7 @@ impl SearchGoal {
         let mut newest_first = reached.ledger().anomalies().iter().rev().map(Arc::as_ref);
         newest_first
             .find(|it| it.kind == kind && (client.is_none() || it.client == client))
-            .map(|it| it.told())
+            .map(Anomaly::told)
     }
 
     pub(super) fn subjects(&self) -> GoalSubjects {
