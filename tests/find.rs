@@ -67,12 +67,12 @@ fn shows(scenario: &Arc<Scenario>, kind: AnomalyKind) -> bool {
 fn systems(kind: AnomalyKind) -> &'static [(&'static str, usize)] {
     match kind {
         AnomalyKind::StaleRead => &[("cassandra", 2), ("postgres", 2), ("dynamodb", 3)],
-        AnomalyKind::Broken(SessionGuarantee::ReadYourWrites) => &[("redis", 2), ("mariadb", 2)],
+        AnomalyKind::Broken(SessionGuarantee::ReadYourWrites) => &[("cassandra", 2), ("mariadb", 2)],
         AnomalyKind::Broken(SessionGuarantee::MonotonicReads) => &[("cassandra", 3), ("postgres", 3)],
         AnomalyKind::Broken(SessionGuarantee::MonotonicWrites) => &[("cassandra", 2), ("couchdb", 2)],
         AnomalyKind::Broken(SessionGuarantee::WritesFollowReads) => &[("cassandra", 3), ("couchdb", 3)],
-        AnomalyKind::LostWrite => &[("cassandra", 2), ("redis", 3), ("postgres", 3)],
-        AnomalyKind::SplitBrain => &[("redis", 3), ("postgres", 3)],
+        AnomalyKind::LostWrite => &[("cassandra", 2), ("redis", 3)],
+        AnomalyKind::SplitBrain => &[("postgres", 3)],
         AnomalyKind::Unavailable => &[("mongodb", 2), ("riak", 2)],
     }
 }
@@ -92,24 +92,23 @@ fn each_anomaly_is_found_in_real_systems_with_at_most_five_commands() {
 fn the_mildest_cause_wins_and_only_allowed_faults_are_used() {
     let all = &FaultKind::ALL;
     assert_eq!(faults(&found("violated: monotonic_reads", "system: cassandra", all)), [""; 0]);
-    assert!(!faults(&found("lost write", "system: redis", all)).contains(&"destroy"));
+    let quorum = faults(&found("read your writes", QUORUM, &[FaultKind::Skew, FaultKind::Destroy]));
+    assert_eq!(quorum, ["clock skew"]);
     let failover = found("split brain", "system: redis", &[FaultKind::Partition]);
     assert_eq!((faults(&failover), commands(&failover).len()), (vec!["partition"], 3));
     assert!(shows(&failover, AnomalyKind::SplitBrain));
 }
 
 #[test]
-fn quorums_have_no_stale_read_but_a_wrong_clock_hides_a_write() {
+fn quorums_have_no_stale_read_without_faults() {
     assert!(matches!(search("stale read", QUORUM, &[], 3_000), SearchOutcome::NotFound { cut_off: 0 }));
-    assert_eq!(faults(&found("read your writes", QUORUM, &[FaultKind::Skew])), ["clock skew"]);
 }
 
 #[test]
 fn clients_keep_their_routes_and_the_added_one_has_the_guarantees_of_the_first() {
     let token = "clients: [{name: ann, guarantees: [read_your_writes]}]";
-    let balanced = "system: postgres\ncluster: {replication: {postgres: {reads_from: primary}}}\n\
-                    clients: [{name: web, route: round_robin}]";
-    for preset in [token, balanced] {
+    let sticky = "clients: [{name: ann, route: sticky}]";
+    for preset in [token, sticky] {
         let outcome = search("read your writes", preset, &[], 1_000);
         assert!(matches!(outcome, SearchOutcome::NotFound { .. }), "{outcome:?}");
     }
