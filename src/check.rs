@@ -9,6 +9,7 @@ mod backtracking;
 mod conditions;
 #[cfg(test)]
 mod dice;
+mod duration_histogram;
 pub mod history;
 mod ledger;
 pub mod linear;
@@ -17,23 +18,28 @@ mod models;
 #[cfg(test)]
 mod mutations;
 mod prediction;
+mod read_probe;
 pub mod run_history;
 mod sides;
 mod staleness_cause;
 mod summary;
 mod verdict;
+mod wars;
 mod write_outcomes;
 
 pub use anomalies::{Anomalies, Anomaly, AnomalyCount};
 pub use anomaly_kind::AnomalyKind;
 pub use conditions::ConditionJudge;
+pub use duration_histogram::DurationHistogram;
 pub use ledger::{Atomicity, FinishedOperation, Ledger, Loss, ReadRecord, Tally, WriteRecord};
 pub use meters::{Bucket, Meters, Reads};
 pub use models::{ConsistencyChecker, ConsistencyModel, MAX_K};
-pub use prediction::{ForecastResult, StalenessForecast};
+pub use prediction::{CoordinatorModel, ForecastResult, StalenessForecast, TrialResult};
+pub use read_probe::{ProbeOutcome, ReadProbe};
 pub use sides::SideAvailability;
 pub use staleness_cause::{DeliveryObstacle, MissingWriteTrace, StalenessExplanation, explain};
 pub use summary::{GuaranteeTally, PropertyVerdict, VerdictSubject, convergence_blocker};
 pub use verdict::pluralize;
 pub use verdict::{Evidence, LossReason, Staleness, Verdict};
+pub use wars::{DelayTable, QuorumHistograms, QuorumSizes, WARS_BATCH, WarsModel, WarsSampler};
 pub use write_outcomes::{WriteOutcome, WriteOutcomeCounts};

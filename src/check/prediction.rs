@@ -43,13 +43,32 @@ struct WarsDelays {
     answer: SimDuration,
 }
 
-impl StalenessForecast {
-    /// Predicts reads of `key` with the present settings.
+/// The model for one key of a run: its replicas, its possible coordinators, and the responses that they wait for.
+#[derive(Debug)]
+pub struct CoordinatorModel<'a> {
+    simulation: &'a Simulation,
+    replicas: Vec<NodeId>,
+    quorums: Vec<CoordinatorQuorums>,
+    writers: Vec<NodeId>,
+    readers: Vec<NodeId>,
+}
+
+/// One write and one read of the model.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TrialResult {
+    /// How long after the acknowledgement the read must begin to see the write.
+    pub visible_after: SimDuration,
+    pub read_latency: SimDuration,
+    pub write_latency: SimDuration,
+}
+
+impl<'a> CoordinatorModel<'a> {
+    /// The model for `key` with the present settings.
     ///
     /// # Errors
-    /// If the model does not apply.
-    pub fn of(simulation: &Simulation, key: KeyId, seed: Seed) -> ForecastResult {
-        let (settings, network) = (simulation.settings(), simulation.network());
+    /// Says why the model does not apply.
+    pub fn of(simulation: &'a Simulation, key: KeyId) -> Result<Self, &'static str> {
+        let settings = simulation.settings();
         let Some(asks) = settings.protocol.read_targets() else {
             return Err("replicas follow a leader here, and the model is of quorums");
         };
@@ -68,34 +87,60 @@ impl StalenessForecast {
         if quorums.iter().any(|end| end.write.counted == CountedReplicas::AllAndHints) {
             return Err("a hint is enough for a write here: nobody knows where it is read");
         }
-        let trials = (MAX_DRAWS / (4 * replicas.len())).clamp(MIN_TRIALS, MAX_TRIALS);
         let writers = coordinators(simulation, &replicas, (key, OperationKind::Write));
         let readers = coordinators(simulation, &replicas, (key, OperationKind::Read));
-        let mut visible = Vec::with_capacity(trials);
-        for trial in 0..trials as u64 {
-            let mut rng = seed.stream(RandomPurpose::Prediction, [trial, 0]);
-            let (writer, reader) = (writers[rng.index(writers.len())], readers[rng.index(readers.len())]);
-            let (from, by) = (&quorums[writer.index()], &quorums[reader.index()]);
-            let draw = |node: &NodeId| {
-                let stream = &mut seed.stream(RandomPurpose::Prediction, [trial, u64::from(node.0) + 1]);
-                let mut delay = |from: NodeId, to: NodeId| {
-                    let drawn =
-                        network.profile(from, to).delay.sample(stream).scaled(network.latency_percent);
-                    // Messages from a node to itself take no time.
-                    if from == to { SimDuration::ZERO } else { drawn }
-                };
-                let (write, acknowledgement) = (delay(writer, *node), delay(*node, writer));
-                let (read, answer) = (delay(reader, *node), delay(*node, reader));
-                (*node, WarsDelays { write, acknowledgement, read, answer })
+        Ok(Self { simulation, replicas, quorums, writers, readers })
+    }
+
+    /// N.
+    pub fn copies(&self) -> usize {
+        self.replicas.len()
+    }
+
+    /// The coordinators of the write and of the read in a trial.
+    pub fn coordinators(&self, seed: Seed, trial: u64) -> (NodeId, NodeId) {
+        let mut rng = seed.stream(RandomPurpose::Prediction, [trial, 0]);
+        (self.writers[rng.index(self.writers.len())], self.readers[rng.index(self.readers.len())])
+    }
+
+    /// Draws the trial with this number.
+    ///
+    /// # Errors
+    /// If a level cannot be met.
+    pub fn trial(&self, seed: Seed, trial: u64) -> Result<TrialResult, &'static str> {
+        let network = self.simulation.network();
+        let placement = Placement::new(self.simulation.topology(), self.simulation.settings());
+        let (writer, reader) = self.coordinators(seed, trial);
+        let (from, by) = (&self.quorums[writer.index()], &self.quorums[reader.index()]);
+        let draw = |node: &NodeId| {
+            let stream = &mut seed.stream(RandomPurpose::Prediction, [trial, u64::from(node.0) + 1]);
+            let mut delay = |from: NodeId, to: NodeId| {
+                let drawn = network.profile(from, to).delay.sample(stream).scaled(network.latency_percent);
+                // Messages from a node to itself take no time.
+                if from == to { SimDuration::ZERO } else { drawn }
             };
-            let delays: Vec<(NodeId, WarsDelays)> = replicas.iter().map(draw).collect();
-            let written = |nodes: &[NodeId]| is_met(from.write, nodes.iter().copied(), placement);
-            let answered = |nodes: &[NodeId]| is_met(by.read, nodes.iter().copied(), placement);
-            let Some(after) = visible_after(&delays, &by.read_targets, written, answered) else {
-                return Err("the levels ask for more replicas than hold the key");
-            };
-            visible.push(after);
-        }
+            let (write, acknowledgement) = (delay(writer, *node), delay(*node, writer));
+            let (read, answer) = (delay(reader, *node), delay(*node, reader));
+            (*node, WarsDelays { write, acknowledgement, read, answer })
+        };
+        let delays: Vec<(NodeId, WarsDelays)> = self.replicas.iter().map(draw).collect();
+        let written = |nodes: &[NodeId]| is_met(from.write, nodes.iter().copied(), placement);
+        let answered = |nodes: &[NodeId]| is_met(by.read, nodes.iter().copied(), placement);
+        trial_result(&delays, &by.read_targets, written, answered)
+            .ok_or("the levels ask for more replicas than hold the key")
+    }
+}
+
+impl StalenessForecast {
+    /// Predicts reads of `key` with the present settings.
+    ///
+    /// # Errors
+    /// If the model does not apply.
+    pub fn of(simulation: &Simulation, key: KeyId, seed: Seed) -> ForecastResult {
+        let model = CoordinatorModel::of(simulation, key)?;
+        let trials = (MAX_DRAWS / (4 * model.copies())).clamp(MIN_TRIALS, MAX_TRIALS);
+        let visible = (0..trials as u64).map(|trial| Ok(model.trial(seed, trial)?.visible_after));
+        let mut visible = visible.collect::<Result<Vec<SimDuration>, &str>>()?;
         visible.sort();
         Ok(Self { visible })
     }
@@ -173,14 +218,14 @@ fn per_mille(part: u128, all: u128) -> u64 {
     u64::try_from(share).unwrap_or(1_000).max(u64::from(part > 0))
 }
 
-/// How long after the acknowledgement a read must begin to see the write: one of the replicas that answer in time must get
-/// the write before the read. `None` if a level cannot be met.
-fn visible_after(
+/// A read sees the write if one of the replicas that answer in time gets the write before the read. `None` if a level
+/// cannot be met.
+fn trial_result(
     delays: &[(NodeId, WarsDelays)],
     asked: &[NodeId],
     written: impl Fn(&[NodeId]) -> bool,
     answered: impl Fn(&[NodeId]) -> bool,
-) -> Option<SimDuration> {
+) -> Option<TrialResult> {
     let by_time = |mut of: Vec<(SimDuration, NodeId)>| {
         of.sort();
         of.into_iter().unzip::<SimDuration, NodeId, Vec<SimDuration>, Vec<NodeId>>()
@@ -198,10 +243,12 @@ fn visible_after(
     let acknowledged = count.checked_sub(1).map_or(SimDuration::ZERO, |last| times[last]);
     let reply = |legs: &WarsDelays| SimDuration(legs.read.0 + legs.answer.0);
     let replies = delays.iter().filter(|(node, _)| asked.contains(node));
-    let (_, nodes) = by_time(replies.map(|(node, legs)| (reply(legs), *node)).collect());
+    let (times, nodes) = by_time(replies.map(|(node, legs)| (reply(legs), *node)).collect());
     let count = count_needed(&nodes, &answered)?;
     let responders = delays.iter().filter(|(node, _)| nodes[..count].contains(node));
-    responders.map(|(_, legs)| SimDuration(legs.write.0.saturating_sub(legs.read.0 + acknowledged.0))).min()
+    let lag = |legs: &WarsDelays| legs.write.0.saturating_sub(legs.read.0).saturating_sub(acknowledged.0);
+    let visible_after = SimDuration(responders.map(|(_, legs)| lag(legs)).min()?);
+    Some(TrialResult { visible_after, read_latency: times[count - 1], write_latency: acknowledged })
 }
 
 #[cfg(test)]
@@ -309,7 +356,7 @@ mod tests {
                     let (write, acknowledgement, read, answer) = (draw(), draw(), draw(), draw());
                     (*node, WarsDelays { write, acknowledgement, read, answer })
                 });
-                visible_after(&legs.collect::<Vec<_>>(), &replicas, one, one).expect("met")
+                trial_result(&legs.collect::<Vec<_>>(), &replicas, one, one).expect("met").visible_after
             })
             .collect();
         visible.sort_unstable();

@@ -1,0 +1,102 @@
+//! Measures in the full simulation what `prediction.rs` predicts: one write, and a read some time after its acknowledgement.
+
+use std::sync::Arc;
+
+use crate::{
+    action::{CausalContext, ClientOperation, ClientSpec, Command, KeyOperation},
+    base::{ClientId, KeyId, NodeId, Seed, SimDuration},
+    data::Value,
+    protocol::OperationOutcome,
+    scenario::Scenario,
+    sim::{EventKind, Simulation},
+};
+
+/// The most events that one operation may take, with the wait before it.
+const MAX_STEPS: usize = 20_000;
+
+const WRITER: ClientId = ClientId(0);
+const READER: ClientId = ClientId(1);
+
+/// What became of a write and the read after it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ProbeOutcome {
+    Fresh,
+    Stale,
+    /// The write or the read was refused, or timed out.
+    Failed,
+    /// The probe gave up: the run had too many events.
+    TooLong,
+}
+
+/// The cluster and the network of a preset, without its script, its workload and the rules of its clients.
+#[derive(Debug)]
+pub struct ReadProbe {
+    scenario: Arc<Scenario>,
+    key: KeyId,
+}
+
+impl ReadProbe {
+    pub fn new(scenario: &Scenario, key: KeyId) -> Self {
+        let clients = ["writer", "reader"].map(|name| ClientSpec::new(name, NodeId(0))).into();
+        let scenario = Scenario { clients, workload: None, script: Vec::new(), ..scenario.clone() };
+        Self { scenario: Arc::new(scenario), key }
+    }
+
+    /// Writes at `writer`. Then reads at `reader` after each of the `waits`, each time in a copy of the run.
+    pub fn run(
+        &self,
+        seed: Seed,
+        (writer, reader): (NodeId, NodeId),
+        waits: &[SimDuration],
+    ) -> Vec<ProbeOutcome> {
+        let mut written = Simulation::new(Arc::clone(&self.scenario), seed);
+        let write =
+            KeyOperation::Write { value: Value::text("probe"), context: CausalContext::Last, stamp: None };
+        let write = match self.perform(&mut written, SimDuration::ZERO, (WRITER, writer), write) {
+            Ok(OperationOutcome::Written(write)) => write,
+            other => return vec![other.err().unwrap_or(ProbeOutcome::Failed); waits.len()],
+        };
+        let read = |wait: &SimDuration| match self.perform(
+            &mut written.clone(),
+            *wait,
+            (READER, reader),
+            KeyOperation::Read,
+        ) {
+            Ok(OperationOutcome::Found(state)) if state.contains_id(write) => ProbeOutcome::Fresh,
+            Ok(OperationOutcome::Found(_) | OperationOutcome::NotFound) => ProbeOutcome::Stale,
+            other => other.err().unwrap_or(ProbeOutcome::Failed),
+        };
+        waits.iter().map(read).collect()
+    }
+
+    /// Waits, submits the operation, and runs until its answer.
+    fn perform(
+        &self,
+        simulation: &mut Simulation,
+        wait: SimDuration,
+        (client, node): (ClientId, NodeId),
+        action: KeyOperation,
+    ) -> Result<OperationOutcome, ProbeOutcome> {
+        let (start, mut facts, mut steps) = (simulation.position().at + wait, Vec::new(), 0..MAX_STEPS);
+        while simulation.next_at().is_some_and(|at| at <= start) {
+            steps.next().ok_or(ProbeOutcome::TooLong)?;
+            simulation.step(&mut facts);
+            facts.clear();
+        }
+        simulation.advance_clock(start);
+        let operation =
+            ClientOperation { client, node: Some(node), key: self.key, action, level: None, wait: None };
+        simulation.apply(&Command::Submit(operation), &mut facts).map_err(|_| ProbeOutcome::Failed)?;
+        for _ in steps {
+            for fact in facts.drain(..) {
+                if let EventKind::Answered { outcome, .. } = fact.kind {
+                    return Ok(outcome);
+                }
+            }
+            if !simulation.step(&mut facts) {
+                return Err(ProbeOutcome::Failed);
+            }
+        }
+        Err(ProbeOutcome::TooLong)
+    }
+}
