@@ -31,8 +31,8 @@ pub use condition::{
 pub use lesson::{GoalConfig, Lesson, PhoneAccess};
 pub use line::to_inline_yaml;
 pub use network::{
-    DistributionConfig, EmpiricalDistribution, Exponential, LatencyConfig, LinkConfig, Lognormal,
-    MixtureComponent, NetworkConfig, Normal, Pareto, Quantile, Uniform,
+    DistributionConfig, EmpiricalDistribution, Exponential, LatencyConfig, LatencyUnit, LinkConfig,
+    Lognormal, MeasuredLatency, MixtureComponent, NetworkConfig, Normal, Pareto, Quantile, Uniform,
 };
 pub use precondition::VersionPrecondition;
 pub use quantity::{ByteSize, ClockDrift, DurationOrOff, ReplicaName, SignedDuration, SpeculativeRetry};

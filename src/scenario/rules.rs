@@ -49,7 +49,17 @@ pub(super) fn constraints(name: &str) -> &'static [KeyConstraint] {
         ],
         "DistributionConfig" => &[ExactlyOne {
             what: "distribution",
-            of: &["fixed", "uniform", "exponential", "normal", "lognormal", "pareto", "mixture", "empirical"],
+            of: &[
+                "fixed",
+                "uniform",
+                "exponential",
+                "normal",
+                "lognormal",
+                "pareto",
+                "mixture",
+                "empirical",
+                "measured",
+            ],
         }],
         "TypedInitialValue" => &[
             ExactlyOne { what: "kind of data", of: &["counter", "g_counter", "set", "register"] },

@@ -44,6 +44,7 @@ const SECTIONS: &[&str] = &[
     "MixtureComponent",
     "EmpiricalDistribution",
     "Quantile",
+    "MeasuredLatency",
     "TypedInitialValue",
     "ClientConfig",
     "WorkloadConfig",
@@ -141,6 +142,7 @@ fn reference() -> String {
             "ConvergenceDeadline" => "Converged",
             "VersionLag" => "Versions",
             "EmpiricalDistribution" => "Empirical",
+            "MeasuredLatency" => "Measured",
             name => name.trim_end_matches("Config").trim_end_matches("Step"),
         };
         section(&mut text, title, &schema["$defs"][*name]);

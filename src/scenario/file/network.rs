@@ -77,6 +77,8 @@ pub struct DistributionConfig {
     pub mixture: Option<Vec<MixtureComponent>>,
     /// Measured delays.
     pub empirical: Option<EmpiricalDistribution>,
+    /// Delays from the file of a tool such as ping, pgbench or Prometheus.
+    pub measured: Option<MeasuredLatency>,
 }
 
 /// Anything between two durations.
@@ -155,4 +157,33 @@ pub struct Quantile {
     pub at: Probability,
     /// … takes at most this long.
     pub is: SimDuration,
+}
+
+/// A file of latencies. The command line replaces it by its quantiles; a link and the web page open no file.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct MeasuredLatency {
+    /// The path of the file, from the folder of the preset.
+    pub file: String,
+    /// The unit of its numbers, if the file does not name it. Default: as the file says.
+    pub unit: Option<LatencyUnit>,
+    /// The name of a series, or a part of the name, if the file has several. Default: the only one.
+    pub series: Option<String>,
+    /// The share of a measured time that one way takes; 100% if the file holds no round trips. Default: 50%.
+    pub share: Option<Probability>,
+}
+
+/// The unit of the numbers in a file of latencies.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum LatencyUnit {
+    /// Nanoseconds.
+    Ns,
+    /// Microseconds.
+    Us,
+    /// Milliseconds.
+    Ms,
+    /// Seconds.
+    S,
 }

@@ -149,6 +149,11 @@ impl PresetResolver<'_> {
         } else if let Some(empirical) = &distribution.empirical {
             self.empirical(empirical, &at.key("empirical"))
         } else {
+            if distribution.measured.is_some() {
+                let help = "name the preset's file on the command line, or --set the whole latency; \
+                            `laggard link FILE` puts the figures into a link";
+                self.add_error(&at.key("measured"), "no file of latencies is opened here", help);
+            }
             LatencyDistribution::Fixed(SimDuration::ZERO)
         }
     }
