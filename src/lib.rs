@@ -16,6 +16,7 @@ pub mod cli;
 pub mod export;
 pub mod histories;
 pub mod lab;
+pub mod latencies;
 #[cfg(test)]
 #[path = "../tests/support/runs.rs"]
 mod runs;

@@ -23,6 +23,8 @@ const FLOORS: [&[&str]; 8] = [
     &["check", "timeline"],
     &["lab", "histories", "export", "sentences", "statistics"],
     &["tui", "serve", "classroom", "sweep"],
+    &["lab", "histories", "export", "sentences", "latencies"],
+    &["tui", "serve", "classroom"],
     &["cli", "main"],
 ];
 

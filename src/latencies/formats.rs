@@ -1,0 +1,180 @@
+//! The table of formats: how each is recognised, and how it is read or why it is refused.
+
+use super::{
+    hdr_histogram, open_telemetry, prometheus,
+    series::{LatencySeries, data_lines},
+    tool_output,
+};
+use FormatSupport::{Read, Refused};
+
+#[derive(Debug)]
+pub struct LatencyFormat {
+    pub name: &'static str,
+    pub(super) matches: fn(&str) -> bool,
+    pub support: FormatSupport,
+}
+
+#[derive(Debug)]
+pub enum FormatSupport {
+    /// `caveat` is a sentence about every file of the format, or empty.
+    Read {
+        read: fn(&str) -> Result<Vec<LatencySeries>, String>,
+        caveat: &'static str,
+    },
+    Refused {
+        why: &'static str,
+        instead: &'static str,
+    },
+}
+
+const SINCE_START: &str = "Counters usually run from the start of the process, over good and bad days.";
+const WHOLE_TRANSACTION: &str = "Each time is a whole transaction, which may hold several round trips.";
+
+/// The first that matches is the format of a file.
+pub static FORMATS: [LatencyFormat; 20] = [
+    LatencyFormat {
+        name: "HdrHistogram log",
+        matches: |text| text.contains(hdr_histogram::LOG_MARK),
+        support: Read { read: hdr_histogram::read_log, caveat: "" },
+    },
+    LatencyFormat {
+        name: "HdrHistogram percentiles",
+        matches: |text| text.contains("TotalCount") && text.contains("1/(1-Percentile)"),
+        support: Read { read: hdr_histogram::read_table, caveat: "" },
+    },
+    LatencyFormat {
+        name: "Prometheus query",
+        matches: |text| text.contains("\"resultType\""),
+        support: Read { read: prometheus::read_json, caveat: SINCE_START },
+    },
+    LatencyFormat {
+        name: "OpenTelemetry JSON",
+        matches: |text| text.contains("\"resourceMetrics\""),
+        support: Read { read: open_telemetry::read_export, caveat: SINCE_START },
+    },
+    LatencyFormat {
+        name: "Prometheus text",
+        matches: |text| text.contains("_bucket{") || text.contains("# TYPE "),
+        support: Read { read: prometheus::read_text, caveat: SINCE_START },
+    },
+    LatencyFormat {
+        name: "nodetool proxyhistograms",
+        matches: |text| text.contains("proxy histograms"),
+        support: Read {
+            read: tool_output::read_proxy_histograms,
+            caveat: "Each time is a whole request at its coordinator, rounded up by as much as 20 %. \
+                     Cassandra forgets rare values within minutes.",
+        },
+    },
+    LatencyFormat {
+        name: "ping",
+        matches: |text| text.contains("icmp_seq"),
+        support: Read { read: tool_output::read_ping, caveat: "" },
+    },
+    LatencyFormat {
+        name: "redis-benchmark --csv",
+        matches: |text| text.contains("\"test\",\"rps\",\"avg_latency_ms\""),
+        support: Read {
+            read: tool_output::read_redis_benchmark,
+            caveat: "Its figures end at 3 s, and include the wait behind its other clients.",
+        },
+    },
+    LatencyFormat {
+        name: "sysbench --histogram",
+        matches: |text| text.contains("Latency histogram (values are in milliseconds)"),
+        support: Read { read: tool_output::read_sysbench, caveat: WHOLE_TRANSACTION },
+    },
+    LatencyFormat {
+        name: "nodetool tablehistograms",
+        matches: |text| text.contains("Percentile") && text.contains("SSTables"),
+        support: Refused {
+            why: "it times the disk and the memory of one node, not a link",
+            instead: "`nodetool proxyhistograms`, or `ping` between the nodes",
+        },
+    },
+    LatencyFormat {
+        name: "redis-cli latency histogram",
+        matches: |text| text.contains("histogram_usec"),
+        support: Refused {
+            why: "it times commands inside the server, not a link",
+            instead: "`redis-benchmark --csv -c 1`, or `ping` between the servers",
+        },
+    },
+    LatencyFormat {
+        name: "redis-cli --latency",
+        matches: |text| text.contains("seconds range") || first_row(text).len() == 4 && is_numeric(text),
+        support: Refused {
+            why: "it has a minimum, a maximum and a mean, but no quantiles",
+            instead: "`redis-benchmark --csv -c 1`, or `ping` between the servers",
+        },
+    },
+    LatencyFormat {
+        name: "pg_stat_replication",
+        matches: |text| text.contains("write_lag") || text.contains("replay_lag"),
+        support: Refused {
+            why: "it samples few writes, and a standby that stands still leaves no trace",
+            instead: "`ping` from the primary to the standby, or `pgbench --log`",
+        },
+    },
+    LatencyFormat {
+        name: "Smokeping",
+        matches: |text| first_row(text).starts_with(&["uptime", "loss", "median"]),
+        support: Refused {
+            why: "its database averages neighbouring rounds into times that nobody measured",
+            instead: "`fping -C 1000 -q HOST`, or `ping`",
+        },
+    },
+    LatencyFormat {
+        name: "MariaDB query_response_time",
+        matches: |text| first_row(text) == ["TIME", "COUNT", "TOTAL"],
+        support: Refused {
+            why: "it times queries inside the server, not a link",
+            instead: "`sysbench --histogram`, or `ping` between the servers",
+        },
+    },
+    LatencyFormat {
+        name: "wrk",
+        matches: |text| text.contains("Thread Stats"),
+        support: Refused {
+            why: "its quantiles include values for requests that it never sent",
+            instead: "`hey -o csv`: column 1 without its heading, in seconds",
+        },
+    },
+    LatencyFormat {
+        name: "fping -C",
+        matches: |text| text.lines().any(|line| tool_output::fping_line(line).is_some()),
+        support: Read { read: tool_output::read_fping, caveat: "" },
+    },
+    LatencyFormat {
+        name: "pgbench --aggregate-interval",
+        matches: |text| first_row(text).len() >= 6 && is_numeric(text) && is_epoch(first_row(text)[0]),
+        support: Refused {
+            why: "it has sums, but no quantiles",
+            instead: "`pgbench --log` without `--aggregate-interval`",
+        },
+    },
+    LatencyFormat {
+        name: "pgbench --log",
+        matches: |text| matches!(first_row(text)[..], [_, _, _, _, seconds, _, ..] if is_epoch(seconds)),
+        support: Read { read: tool_output::read_pgbench, caveat: WHOLE_TRANSACTION },
+    },
+    LatencyFormat {
+        name: "one number a line",
+        matches: |text| first_row(text).len() == 1 && is_numeric(text),
+        support: Read { read: tool_output::read_numbers, caveat: "" },
+    },
+];
+
+/// The first words of the first line that is no comment.
+fn first_row(text: &str) -> Vec<&str> {
+    data_lines(text).take(1).flat_map(|(_, line)| line.split_whitespace().take(32)).collect()
+}
+
+fn is_numeric(text: &str) -> bool {
+    first_row(text).iter().all(|word| word.parse::<f64>().is_ok())
+}
+
+/// True for the seconds from 1970 to a day after 2001.
+fn is_epoch(word: &str) -> bool {
+    word.len() == 10 && word.bytes().all(|digit| digit.is_ascii_digit())
+}

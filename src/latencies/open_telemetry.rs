@@ -1,0 +1,74 @@
+//! Reads the histograms of one OTLP export in JSON, with explicit or exponential buckets. A field that is zero may be missing.
+
+use serde_json::Value;
+
+use crate::scenario::file::LatencyUnit;
+
+use super::series::{LatencyBucket, LatencySeries, ReadResult, json_items, json_number, labelled_name};
+
+pub(super) fn read_export(text: &str) -> ReadResult {
+    let export: Value =
+        serde_json::from_str(text).map_err(|error| format!("one export is wanted: {error}"))?;
+    let scopes = json_items(&export["resourceMetrics"]).iter().flat_map(|it| json_items(&it["scopeMetrics"]));
+    let mut series = Vec::new();
+    for metric in scopes.flat_map(|scope| json_items(&scope["metrics"])) {
+        let unit: Option<LatencyUnit> = serde_json::from_value(metric["unit"].clone()).ok();
+        if unit.is_none() && metric["unit"].as_str().is_some_and(|unit| !unit.is_empty()) {
+            continue;
+        }
+        let points = |kind: &str| json_items(&metric[kind]["dataPoints"]).iter();
+        let explicit = points("histogram").map(|point| (point, explicit_buckets(point)));
+        let exponential = points("exponentialHistogram").map(|point| (point, exponential_buckets(point)));
+        for (point, buckets) in explicit.chain(exponential) {
+            let labels: Vec<String> = json_items(&point["attributes"]).iter().map(label).collect();
+            let name = labelled_name(metric["name"].as_str().unwrap_or_default(), &labels);
+            let mut read = LatencySeries::from_buckets(&name, unit, buckets)?;
+            narrow_ends(&mut read.buckets, point);
+            series.push(read);
+        }
+    }
+    Ok(series)
+}
+
+fn label(attribute: &Value) -> String {
+    let value =
+        attribute["value"].as_object().and_then(|kinds| kinds.values().next()).unwrap_or(&Value::Null);
+    format!("{}={}", attribute["key"].as_str().unwrap_or_default(), value.to_string().trim_matches('"'))
+}
+
+fn number(value: &Value) -> f64 {
+    json_number(value).unwrap_or(0.0)
+}
+
+fn explicit_buckets(point: &Value) -> Vec<LatencyBucket> {
+    let edges = || json_items(&point["explicitBounds"]).iter().map(number);
+    let ranges = [0.0].into_iter().chain(edges()).zip(edges().chain([f64::INFINITY]));
+    let counts = json_items(&point["bucketCounts"]).iter().map(number);
+    ranges.zip(counts).map(|((low, high), count)| LatencyBucket::new(low, high, count)).collect()
+}
+
+/// Bucket i begins at 2^((offset + i) / 2^scale).
+fn exponential_buckets(point: &Value) -> Vec<LatencyBucket> {
+    let (offset, steps) = (number(&point["positive"]["offset"]), libm::exp2(number(&point["scale"])));
+    let edge = |index: u32| libm::exp2((offset + f64::from(index)) / steps);
+    let counts = (0..).zip(json_items(&point["positive"]["bucketCounts"]));
+    let buckets =
+        counts.map(|(index, count)| LatencyBucket::new(edge(index), edge(index + 1), number(count)));
+    buckets.chain([LatencyBucket::new(0.0, 0.0, number(&point["zeroCount"]))]).collect()
+}
+
+/// The minimum and the maximum are exact, where the export has them.
+fn narrow_ends(buckets: &mut [LatencyBucket], point: &Value) {
+    let within = |bucket: &LatencyBucket, end: &str| {
+        json_number(&point[end])
+            .filter(|end| end.is_finite() && (bucket.range.low..=bucket.range.high).contains(end))
+    };
+    if let Some(first) = buckets.first_mut() {
+        first.range.low = within(first, "min").unwrap_or(first.range.low);
+    }
+    if let Some(last) = buckets.last_mut()
+        && let Some(max) = within(last, "max")
+    {
+        (last.range.high, last.reaches_edge) = (max, true);
+    }
+}
