@@ -19,6 +19,7 @@ mod judge_args;
 mod linear;
 mod link;
 mod long_run;
+mod measured;
 mod new;
 mod notes;
 mod output;
@@ -29,6 +30,10 @@ mod serve;
 mod settings;
 mod sweep;
 mod sweep_args;
+mod staleness;
+mod staleness_args;
+mod staleness_report;
+mod staleness_trials;
 mod systems;
 mod why;
 
@@ -124,6 +129,7 @@ fn dispatch(args: &Args, out: &mut ConsoleOutput) -> CliResult {
         Some(CliCommand::Handout(args)) => handout::handout(args, out),
         Some(CliCommand::Link { preset, seed, page }) => link::print_link(preset, seed.map(Seed), page, out),
         Some(CliCommand::Judge(args)) => judge::judge(args, out),
+        Some(CliCommand::Staleness(args)) => staleness::staleness(args, out),
         Some(CliCommand::List { words }) => list(words, out),
         Some(CliCommand::Systems { name, json }) => systems::systems(name.as_deref(), *json, out),
         Some(CliCommand::Schema) => out.write_output(&format!("{:#}\n", schema()), None),

@@ -217,6 +217,8 @@ pub(super) enum CliCommand {
     /// Judge a history recorded elsewhere: is there one order of its operations that explains every answer?
     #[command(after_help = JUDGE_HELP)]
     Judge(JudgeArgs),
+    /// How likely a read is fresh some time after a write: from a preset, a file of latencies, or a published fit
+    Staleness(super::staleness_args::StalenessArgs),
     /// List the built-in presets, or those that have to do with some words: `laggard list partition`
     List {
         /// Words of their names, titles, settings and of what their scripts do: all of them, in any order

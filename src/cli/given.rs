@@ -19,6 +19,7 @@ use crate::{
 
 use super::{
     args::Args,
+    measured,
     output::{CliResult, ConsoleOutput, document_error},
 };
 
@@ -29,7 +30,8 @@ pub(super) fn load(argument: &str, out: &mut ConsoleOutput) -> CliResult<Arc<Sce
     } else if RunLink::is_link(argument) {
         return linked_preset(argument).map(Arc::new);
     }
-    Scenario::find(argument).map(Arc::new).map_err(|problems| {
+    let found = Scenario::find(argument).or_else(|problems| measured::load_with_files(argument, problems));
+    found.map(Arc::new).map_err(|problems| {
         let text = document_error(&problems);
         if is_name(argument) { format!("{}\n{}", text.trim_end_matches('\n'), hint(argument)) } else { text }
     })
@@ -99,7 +101,8 @@ pub(super) fn apply_changes(scenario: Arc<Scenario>, set: &[String]) -> CliResul
     if set.is_empty() {
         return Ok(scenario);
     }
-    let mut changed = scenario.with_changes(set).map_err(|problem| format!("error: --set {problem}"))?;
+    let mut changed =
+        measured::change_with_files(&scenario, set).map_err(|problem| format!("error: --set {problem}"))?;
     // The commands of a journal are no part of its text.
     if changed.is_saved_session() && changed.script.len() == 1 {
         changed.script.clone_from(&scenario.script);

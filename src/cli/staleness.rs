@@ -1,0 +1,223 @@
+//! `laggard staleness`: chooses the model for a preset, a file or a fit, and runs it.
+
+use std::{path::Path, sync::Arc, thread};
+
+use crate::{
+    action::{ConsistencyLevel, CountedReplicas},
+    base::{Probability, Seed, SimDuration},
+    check::{CoordinatorModel, DelayTable, QuorumHistograms, QuorumSizes, ReadProbe, WarsModel},
+    latencies::{BucketPosition, Measurement, OptionSyntax, PUBLISHED_FITS},
+    scenario::{Scenario, problem::quoted},
+    sim::Simulation,
+    system::IS_WEB_PAGE,
+};
+
+use super::{
+    given::{apply_changes, load},
+    output::{CliResult, ConsoleOutput},
+    staleness_args::StalenessArgs,
+    staleness_report::{QuorumRow, StalenessReport},
+    staleness_trials::TrialPlan,
+};
+
+const DEFAULT_TRIALS: u32 = 10_000_000;
+/// For a preset: the default of trials times N, and of runs times the replicas.
+const PRESET_TRIAL_BUDGET: u32 = 300_000;
+const PRESET_RUN_BUDGET: u32 = 50_000;
+const MAX_DEFAULT_RUNS: u32 = 10_000;
+const MAX_WAITS: usize = 100;
+
+pub(super) fn staleness(args: &StalenessArgs, out: &mut ConsoleOutput) -> CliResult {
+    if IS_WEB_PAGE {
+        return Err("error: `laggard staleness` needs the installed program".into());
+    }
+    if args.after.len() > MAX_WAITS {
+        return Err(format!("error: --after takes at most {MAX_WAITS} times"));
+    }
+    let cores = || thread::available_parallelism().map_or(1, usize::from);
+    let plan = TrialPlan {
+        seed: Seed(args.seed.unwrap_or(0)),
+        count: args.trials.unwrap_or(DEFAULT_TRIALS),
+        threads: args.threads.map_or_else(cores, usize::from),
+    };
+    let report = match (&args.preset, &args.file) {
+        (Some(preset), _) => from_preset(&apply_changes(load(preset, out)?, &args.set)?, args, plan)?,
+        (_, Some(file)) => from_file(file, args, plan)?,
+        _ => {
+            let fit = PUBLISHED_FITS.iter().find(|fit| Some(fit.name) == args.fit.as_deref());
+            let fit = fit.ok_or("error: give a preset, --file or --fit")?;
+            let report = from_models(&[fit.model(args.replicas.into())], args, plan)?;
+            StalenessReport { sources: vec![format!("{}: {}", fit.name, fit.about)], ..report }
+        }
+    };
+    out.write_output(&if args.json { format!("{}\n", report.to_json()) } else { report.to_text() }, None)
+}
+
+/// The pairs of R and W in the table: all up to N = 4, and beyond that those of 1, 2, a majority and N.
+fn listed_quorums(replicas: usize) -> Vec<QuorumSizes> {
+    let sizes = || (1..=replicas).filter(move |size| [1, 2, replicas / 2 + 1, replicas].contains(size));
+    sizes().flat_map(|read| sizes().map(move |write| QuorumSizes { read, write })).collect()
+}
+
+/// Runs the paper's model. The first of the `models` gives the figures, and all of them give the ranges.
+fn from_models(models: &[WarsModel], args: &StalenessArgs, plan: TrialPlan) -> CliResult<StalenessReport> {
+    let (replicas, plan) = (usize::from(args.replicas), plan.in_whole_batches());
+    let chosen = QuorumSizes { read: args.read.into(), write: args.write.into() };
+    if chosen.read.max(chosen.write) > replicas {
+        return Err(format!("error: R and W cannot exceed N, which is {replicas}\nhelp: -n sets N"));
+    }
+    let mut quorums = listed_quorums(replicas);
+    let place = quorums.partition_point(|sizes| (sizes.read, sizes.write) < (chosen.read, chosen.write));
+    if quorums.get(place) != Some(&chosen) {
+        quorums.insert(place, chosen);
+    }
+    let mut rows: Vec<QuorumRow> =
+        quorums.iter().map(|sizes| QuorumRow { sizes: *sizes, readings: Vec::new() }).collect();
+    for model in models {
+        rows.iter_mut()
+            .zip(plan.run_wars(model, &quorums))
+            .for_each(|(row, reading)| row.readings.push(reading));
+    }
+    let levels = format!("R = {}, W = {}", chosen.read, chosen.write);
+    let readings = rows[place].readings.clone();
+    Ok(StalenessReport { sizes: Some(chosen), rows, ..new_report(args, (replicas, levels), readings, plan) })
+}
+
+fn new_report(
+    args: &StalenessArgs,
+    (replicas, levels): (usize, String),
+    readings: Vec<QuorumHistograms>,
+    plan: TrialPlan,
+) -> StalenessReport {
+    let longest = readings.iter().map(|reading| reading.visible_after.quantile(args.chance)).max();
+    let waits =
+        if args.after.is_empty() { round_waits(longest.unwrap_or_default()) } else { args.after.clone() };
+    let (trials, chance) = (plan.count, args.chance);
+    StalenessReport { replicas, levels, trials, chance, waits, readings, ..StalenessReport::default() }
+}
+
+/// Zero, and six times of the series 1, 2, 5, 10 … that end at or above `longest`.
+fn round_waits(longest: SimDuration) -> Vec<SimDuration> {
+    let series: Vec<u64> =
+        (0..19).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power))).collect();
+    let end = series.iter().position(|nanos| *nanos >= longest.0).map_or(series.len(), |last| last + 1);
+    let later = series[end.saturating_sub(6)..end].iter().filter(|_| longest > SimDuration::ZERO);
+    [0].iter().chain(later).map(|nanos| SimDuration(*nanos)).collect()
+}
+
+/// Runs the model once for each reading that the file leaves open: how a round trip divides, and where values lie in a bucket.
+fn from_file(file: &Path, args: &StalenessArgs, plan: TrialPlan) -> CliResult<StalenessReport> {
+    let mut measured: Vec<(String, Measurement)> = Vec::new();
+    for path in [Some(file), args.back.as_deref().filter(|back| *back != file)].into_iter().flatten() {
+        let name = path.to_string_lossy().into_owned();
+        let opened = Measurement::open(path, args.unit, args.series.as_deref());
+        let opened =
+            opened.map_err(|error| format!("error: {}", error.describe(&name, OptionSyntax::Flags)))?;
+        measured.push((name, opened));
+    }
+    let (there, back) = (&measured[0].1.series, &measured[measured.len() - 1].1.series);
+    let (splits, mut notes) = round_trip_splits(args);
+    let mut positions = vec![BucketPosition::Spread];
+    if there.has_wide_buckets() || back.has_wide_buckets() {
+        positions.extend([BucketPosition::LowerEdge, BucketPosition::UpperEdge]);
+        notes.push("Buckets are wide. Ranges cover values spread evenly, and all at either edge.".into());
+    }
+    let model = |position: BucketPosition, shares: &[f64; 2]| {
+        let [there, back] = [(there, shares[0]), (back, shares[1])]
+            .map(|(series, share)| DelayTable::new(&|at| series.value_at(at, position) * share));
+        let legs = [there.clone(), back.clone(), there, back];
+        WarsModel { replicas: args.replicas.into(), legs, distance: SimDuration::ZERO }
+    };
+    let models = positions.iter().flat_map(|position| splits.iter().map(|shares| model(*position, shares)));
+    let report = from_models(&models.collect::<Vec<_>>(), args, plan)?;
+    notes.push("The max is not the worst case: a file misses outages. No trial goes beyond it.".into());
+    notes.extend(measured.iter().flat_map(|(_, measurement)| measurement.series.notes.clone()));
+    let source = |(name, measurement): &(String, Measurement)| {
+        format!("{}: {}", quoted(name), measurement.summary().join(", "))
+    };
+    let sources = measured.iter().map(source).collect();
+    Ok(StalenessReport {
+        sources,
+        notes,
+        measured: measured.into_iter().map(|(_, it)| it).collect(),
+        ..report
+    })
+}
+
+/// The shares of the measured times that the way there and the way back take, and sentences that say so.
+fn round_trip_splits(args: &StalenessArgs) -> (Vec<[f64; 2]>, Vec<String>) {
+    let split = |there: Probability| {
+        let there = f64::from(there.per_million()) / 1e6;
+        [there, 1.0 - there]
+    };
+    match (&args.back, args.there) {
+        (Some(_), _) => (vec![[1.0, 1.0]], vec!["The times count as one way.".into()]),
+        (_, Some(there)) => (
+            vec![split(there)],
+            vec![format!("The times count as round trips, with {there} on the way there.")],
+        ),
+        _ => {
+            let notes = [
+                "The times count as round trips, and each way as half of one.",
+                "Ranges cover 20% to 80% on the way there. If you know, use --there or --back.",
+            ];
+            ([50, 20, 80].map(Probability::percent).map(split).into(), notes.map(String::from).into())
+        }
+    }
+}
+
+fn from_preset(
+    scenario: &Arc<Scenario>,
+    args: &StalenessArgs,
+    plan: TrialPlan,
+) -> CliResult<StalenessReport> {
+    let refuse = |why: &str| {
+        format!(
+            "error: the model of staleness does not fit this preset: {why}\n\
+             help: `laggard cures PRESET` and `laggard run PRESET --seeds 1..1000` count its stale reads"
+        )
+    };
+    let (seed, key) = (args.seed.map_or(scenario.seed, Seed), scenario.focus);
+    let simulation = Simulation::new(Arc::clone(scenario), seed);
+    let model = CoordinatorModel::of(&simulation, key).map_err(refuse)?;
+    let budget = |budget: u32, replicas: usize| budget / u32::try_from(replicas).unwrap_or(u32::MAX);
+    let count = args.trials.unwrap_or_else(|| budget(PRESET_TRIAL_BUDGET, model.copies()));
+    let plan = TrialPlan { seed, count, ..plan };
+    let row = |sizes: QuorumSizes| {
+        let level = |size: usize| ConsistencyLevel::Exactly(u16::try_from(size).unwrap_or(u16::MAX));
+        let mut changed = Scenario::clone(scenario);
+        (changed.settings.read_level, changed.settings.write_level) = (level(sizes.read), level(sizes.write));
+        let simulation = Simulation::new(Arc::new(changed), seed);
+        Ok(QuorumRow {
+            sizes,
+            readings: vec![plan.run_coordinators(&CoordinatorModel::of(&simulation, key)?)?],
+        })
+    };
+    let rows =
+        listed_quorums(model.copies()).into_iter().map(row).collect::<Result<_, &str>>().map_err(refuse)?;
+    let settings = &scenario.settings;
+    let levels = format!("reads at {}, writes at {}", settings.read_level, settings.write_level);
+    let readings = vec![plan.run_coordinators(&model).map_err(refuse)?];
+    let mut report = new_report(args, (model.copies(), levels), readings, plan);
+    let size = |level: ConsistencyLevel| {
+        let required = settings.block_for(level, None);
+        (required.counted == CountedReplicas::All && !level.needs_zones())
+            .then_some(usize::from(required.count))
+    };
+    report.sizes = size(settings.read_level)
+        .zip(size(settings.write_level))
+        .map(|(read, write)| QuorumSizes { read, write });
+    report.sources.push(format!("{}: key {}", scenario.title, quoted(&scenario.keys[key.index()])));
+    report.notes.push("Writer and reader ask random replicas, which reach themselves in no time.".into());
+    report.notes.push("The model knows no loss, timeouts, clocks or repair.".into());
+    let count =
+        args.runs.unwrap_or_else(|| budget(PRESET_RUN_BUDGET, scenario.replicas.len()).min(MAX_DEFAULT_RUNS));
+    if count > 0 {
+        report.simulated =
+            TrialPlan { count, ..plan }.run_probes(&ReadProbe::new(scenario, key), &model, &report.waits);
+        report
+            .notes
+            .push("The simulation follows the preset, without its script, workload and sessions.".into());
+    }
+    Ok(StalenessReport { rows, ..report })
+}

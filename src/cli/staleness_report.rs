@@ -1,0 +1,323 @@
+//! The answer of `laggard staleness`, as tables for 80 columns and as JSON.
+
+use serde_json::{Value, json};
+
+use crate::{
+    base::{Probability, SimDuration},
+    check::{DurationHistogram, QuorumHistograms, QuorumSizes},
+    latencies::{LatencyRange, Measurement},
+};
+
+use super::staleness_trials::ProbeCounts;
+
+const WIDTH: usize = 80;
+/// The values of k for which k-staleness is shown.
+const VERSIONS: [u8; 5] = [1, 2, 3, 5, 10];
+/// Model and simulation differ if they are more standard errors apart. Chance does that once in 16,000 times.
+const DEVIATIONS: f64 = 4.0;
+
+#[derive(Debug, Default)]
+pub(super) struct StalenessReport {
+    /// Where the latencies come from.
+    pub(super) sources: Vec<String>,
+    pub(super) measured: Vec<Measurement>,
+    pub(super) notes: Vec<String>,
+    pub(super) replicas: usize,
+    /// The chosen levels in words, and as numbers unless they count by zone.
+    pub(super) levels: String,
+    pub(super) sizes: Option<QuorumSizes>,
+    pub(super) trials: u32,
+    pub(super) chance: Probability,
+    pub(super) waits: Vec<SimDuration>,
+    /// The results at the chosen levels, for each reading of the latencies. The first is the central one.
+    pub(super) readings: Vec<QuorumHistograms>,
+    /// For each wait; empty without a simulation.
+    pub(super) simulated: Vec<ProbeCounts>,
+    pub(super) rows: Vec<QuorumRow>,
+}
+
+#[derive(Debug)]
+pub(super) struct QuorumRow {
+    pub(super) sizes: QuorumSizes,
+    pub(super) readings: Vec<QuorumHistograms>,
+}
+
+/// A figure of the central reading, with the least and the greatest of all readings.
+#[derive(Debug, Clone, Copy)]
+struct RangedFigure {
+    value: f64,
+    low: f64,
+    high: f64,
+}
+
+impl RangedFigure {
+    fn of(readings: &[QuorumHistograms], figure: impl Fn(&QuorumHistograms) -> f64) -> Self {
+        let all: Vec<f64> = readings.iter().map(figure).collect();
+        let extreme = |pick: fn(f64, f64) -> f64| all.iter().copied().fold(all[0], pick);
+        Self { value: all[0], low: extreme(f64::min), high: extreme(f64::max) }
+    }
+
+    fn fresh(readings: &[QuorumHistograms], wait: SimDuration) -> Self {
+        Self::of(readings, |reading| reading.visible_after.share_up_to(wait))
+    }
+
+    /// In milliseconds.
+    fn quantile(
+        readings: &[QuorumHistograms],
+        of: fn(&QuorumHistograms) -> &DurationHistogram,
+        share: Probability,
+    ) -> Self {
+        Self::of(readings, |reading| of(reading).quantile(share).as_nanos_f64() / 1e6)
+    }
+
+    /// One figure if both ends read alike.
+    fn range(self, write: fn(f64) -> String) -> String {
+        let (low, high) = (write(self.low), write(self.high));
+        if low == high { low } else { format!("{}..{high}", low.trim_end_matches('%')) }
+    }
+
+    fn to_json(self) -> Value {
+        json!({"value": self.value, "low": self.low, "high": self.high})
+    }
+}
+
+impl QuorumRow {
+    /// The time until the chance is reached; a read's median and percentile; a write's.
+    fn times(&self, chance: Probability) -> [RangedFigure; 5] {
+        let median = Probability::percent(50);
+        [
+            RangedFigure::quantile(&self.readings, |it| &it.visible_after, chance),
+            RangedFigure::quantile(&self.readings, |it| &it.read_latency, median),
+            RangedFigure::quantile(&self.readings, |it| &it.read_latency, chance),
+            RangedFigure::quantile(&self.readings, |it| &it.write_latency, median),
+            RangedFigure::quantile(&self.readings, |it| &it.write_latency, chance),
+        ]
+    }
+}
+
+impl StalenessReport {
+    pub(super) fn to_text(&self) -> String {
+        let mut lines: Vec<String> = self.sources.iter().flat_map(|source| wrap(source)).collect();
+        let after = self.fresh_after();
+        let when = if after.value > 0.0 {
+            format!("{} after the write", duration(after.value))
+        } else {
+            "at once".into()
+        };
+        lines.push(String::new());
+        lines.push(format!("N = {}, {}; {} trials", self.replicas, self.levels, grouped(self.trials)));
+        lines.push(format!("In the model, at least {} of reads are fresh {when}.", self.chance));
+        lines.extend(
+            (after.low < after.high).then(|| format!("The range of that time is {}.", after.range(duration))),
+        );
+        for part in [self.freshness_table(), self.quorum_table(), self.versions_table()] {
+            lines.extend((!part.is_empty()).then(String::new).into_iter().chain(part));
+        }
+        let notes: Vec<String> = self.all_notes().iter().flat_map(|note| wrap(note)).collect();
+        lines.extend((!notes.is_empty()).then(String::new).into_iter().chain(notes));
+        lines.join("\n") + "\n"
+    }
+
+    fn fresh_after(&self) -> RangedFigure {
+        RangedFigure::quantile(&self.readings, |it| &it.visible_after, self.chance)
+    }
+
+    fn all_notes(&self) -> Vec<String> {
+        let mut notes = self.notes.clone();
+        if u64::from(self.trials) * u64::from(1_000_000 - self.chance.per_million()) < 100 * 1_000_000 {
+            notes
+                .push(format!("Fewer than 100 trials lie beyond {}, so those times are rough.", self.chance));
+        }
+        notes
+    }
+
+    fn freshness_table(&self) -> Vec<String> {
+        let is_ranged = self.readings.len() > 1;
+        let mut header =
+            vec!["read after", if self.simulated.is_empty() { "fresh" } else { "fresh in the model" }];
+        header.extend(is_ranged.then_some("range"));
+        header.extend(self.simulated.first().iter().flat_map(|_| ["in the simulation", "failed"]));
+        let mut rows = vec![header.into_iter().map(String::from).collect()];
+        for (index, wait) in self.waits.iter().enumerate() {
+            let fresh = RangedFigure::fresh(&self.readings, *wait);
+            let mut row = vec![wait.to_string(), percent(fresh.value)];
+            row.extend(is_ranged.then(|| fresh.range(percent)));
+            if let Some(counts) = self.simulated.get(index) {
+                let failed =
+                    f64::from(counts.failed) / f64::from(counts.fresh + counts.stale + counts.failed);
+                row.push(simulated_share(counts).map_or_else(|| "-".into(), percent));
+                row.push(if counts.too_long > 0 { "-".into() } else { percent(failed) });
+                row.extend(self.differs(fresh.value, counts).then(|| "differs".into()));
+            }
+            rows.push(row);
+        }
+        let mut lines = align(&rows);
+        let runs = self.simulated.iter().map(|it| it.fresh + it.stale + it.failed + it.too_long).max();
+        lines.extend(runs.map(|runs| {
+            format!("{} runs; the simulation's share is of the reads that got an answer.", grouped(runs))
+        }));
+        if self.simulated.iter().any(|counts| counts.too_long > 0) {
+            lines.push("At some times the simulation gave up: it had too many events to play.".into());
+        }
+        lines
+    }
+
+    /// True if chance hardly explains the distance between the model's share and the simulation's.
+    fn differs(&self, model: f64, counts: &ProbeCounts) -> bool {
+        let (runs, trials) = (f64::from(counts.fresh + counts.stale), f64::from(self.trials));
+        simulated_share(counts).is_some_and(|simulated| {
+            let pooled = (model * trials + simulated * runs) / (trials + runs);
+            let error = (pooled * (1.0 - pooled) * (1.0 / runs + 1.0 / trials)).sqrt();
+            (model - simulated).abs() > DEVIATIONS * error + 2.0 / runs
+        })
+    }
+
+    /// Leaves out the medians where ranges need their room.
+    fn quorum_table(&self) -> Vec<String> {
+        let (chance, tail) = (self.chance.to_string(), format!("p{}", self.chance).replace('%', ""));
+        let mut rows: Vec<Vec<String>> = [
+            ["", "", "fresh", &format!("{chance} fresh"), "read", "read", "write", "write"],
+            ["R", "W", "at once", "after", "median", &tail, "median", &tail],
+        ]
+        .map(|row| row.map(String::from).into())
+        .into();
+        for row in &self.rows {
+            let fresh = RangedFigure::fresh(&row.readings, SimDuration::ZERO).range(percent);
+            let start = [row.sizes.read.to_string(), row.sizes.write.to_string(), fresh];
+            rows.push(
+                start.into_iter().chain(row.times(self.chance).map(|time| time.range(duration))).collect(),
+            );
+        }
+        if align(&rows).iter().any(|line| line.len() > WIDTH) {
+            for row in &mut rows {
+                row.remove(6);
+                row.remove(4);
+            }
+        }
+        align(&rows)
+    }
+
+    fn versions_table(&self) -> Vec<String> {
+        let Some(shares) = self.within_versions().filter(|shares| shares[0] < 1.0) else { return Vec::new() };
+        let versions = ["k".to_owned()].into_iter().chain(VERSIONS.map(|k| k.to_string())).collect();
+        let shares = ["chance".to_owned()].into_iter().chain(shares.map(percent)).collect();
+        let title = "If writes never spread beyond W replicas, a read sees one of the last k writes:";
+        [title.to_owned()].into_iter().chain(align(&[versions, shares])).collect()
+    }
+
+    /// k-staleness for random quorums that do not grow: 1 - (C(N - W, R) / C(N, R))^k. Bailis et al., §3.1.
+    #[expect(clippy::cast_precision_loss, reason = "replicas are few")]
+    fn within_versions(&self) -> Option<[f64; 5]> {
+        let QuorumSizes { read, write } = self.sizes?;
+        let misses = |asked: usize| {
+            self.replicas.saturating_sub(write + asked) as f64 / (self.replicas - asked) as f64
+        };
+        let miss: f64 = (0..read).map(misses).product();
+        Some(VERSIONS.map(|k| 1.0 - libm::pow(miss, k.into())))
+    }
+
+    pub(super) fn to_json(&self) -> Value {
+        let wait = |(index, wait): (usize, &SimDuration)| {
+            let fresh = RangedFigure::fresh(&self.readings, *wait);
+            let simulated = self.simulated.get(index).map(|counts| {
+                let ProbeCounts { fresh: count, stale, failed, too_long } = counts;
+                json!({"fresh": count, "stale": stale, "failed": failed, "too_long": too_long, "differs": self.differs(fresh.value, counts)})
+            });
+            json!({"after_ms": wait.as_nanos_f64() / 1e6, "fresh": fresh.to_json(), "simulation": simulated})
+        };
+        let row = |row: &QuorumRow| {
+            let [after, read_median, read, write_median, write] =
+                row.times(self.chance).map(RangedFigure::to_json);
+            json!({
+                "r": row.sizes.read, "w": row.sizes.write,
+                "fresh_at_once": RangedFigure::fresh(&row.readings, SimDuration::ZERO).to_json(), "fresh_after_ms": after,
+                "read_median_ms": read_median, "read_ms": read, "write_median_ms": write_median, "write_ms": write,
+            })
+        };
+        let versions = VERSIONS.iter().zip(self.within_versions().into_iter().flatten());
+        json!({
+            "schema": "laggard-staleness/1",
+            "sources": self.sources,
+            "measured": self.measured.iter().map(measurement_json).collect::<Value>(),
+            "n": self.replicas, "r": self.sizes.map(|sizes| sizes.read), "w": self.sizes.map(|sizes| sizes.write),
+            "trials": self.trials,
+            "chance": f64::from(self.chance.per_million()) / 1e6,
+            "fresh_after_ms": self.fresh_after().to_json(),
+            "reads": self.waits.iter().enumerate().map(wait).collect::<Value>(),
+            "quorums": self.rows.iter().map(row).collect::<Value>(),
+            "within_versions": versions.map(|(k, chance)| json!({"k": k, "chance": chance})).collect::<Value>(),
+            "notes": self.all_notes(),
+        })
+    }
+}
+
+/// An end that is not known is `null`, and so is a quantile that the file cannot tell.
+fn measurement_json(Measurement { format, series }: &Measurement) -> Value {
+    let millis = |range: LatencyRange| json!({"low": range.low / 1e6, "high": range.high / 1e6});
+    let [median, p99, p999] = [0.5, 0.99, 0.999].map(|share| series.quantile(share).map(millis));
+    json!({
+        "format": format, "series": series.name, "count": series.count,
+        "median_ms": median, "p99_ms": p99, "p99.9_ms": p999, "max_ms": millis(series.max()),
+    })
+}
+
+/// The share of fresh reads among those with an answer; `None` without any, or if a run was given up.
+fn simulated_share(counts: &ProbeCounts) -> Option<f64> {
+    let answered = counts.fresh + counts.stale;
+    (answered > 0 && counts.too_long == 0).then(|| f64::from(counts.fresh) / f64::from(answered))
+}
+
+/// With more digits near 100 %, and never rounded to 0 % or 100 %.
+fn percent(share: f64) -> String {
+    match share {
+        ..=0.0 => "0%".into(),
+        1.0.. => "100%".into(),
+        ..0.001 => "<0.1%".into(),
+        ..0.99 => format!("{:.1}%", share * 100.0),
+        ..0.9999 => format!("{:.2}%", share * 100.0),
+        _ => ">99.99%".into(),
+    }
+}
+
+fn grouped(count: u32) -> String {
+    if count < 1_000 { count.to_string() } else { format!("{},{:03}", grouped(count / 1_000), count % 1_000) }
+}
+
+/// Rounded to three digits.
+fn duration(millis: f64) -> String {
+    let nanos = SimDuration::from_nanos_f64((millis * 1e6).round()).0;
+    let last_digit = 10_u64.pow(nanos.max(1).ilog10().saturating_sub(2));
+    SimDuration((nanos + last_digit / 2) / last_digit * last_digit).to_string()
+}
+
+/// Aligns each column to the right.
+fn align(rows: &[Vec<String>]) -> Vec<String> {
+    let width =
+        |column: usize| rows.iter().filter_map(|row| row.get(column)).map(String::len).max().unwrap_or(0);
+    let line = |row: &Vec<String>| {
+        let cells = row.iter().enumerate().map(|(column, cell)| format!("{cell:>0$}", width(column)));
+        cells.collect::<Vec<_>>().join("  ")
+    };
+    rows.iter().map(line).collect()
+}
+
+/// Breaks after a comma or a full stop if there is one, else between words. Later lines are indented.
+fn wrap(text: &str) -> Vec<String> {
+    let mut lines = vec![String::new()];
+    let parts = text.split_inclusive(", ").flat_map(|part| part.split_inclusive(". "));
+    for part in
+        parts.flat_map(
+            |part| if part.len() > WIDTH - 2 { part.split_inclusive(' ').collect() } else { vec![part] },
+        )
+    {
+        match lines.last_mut() {
+            Some(line)
+                if line.is_empty() || line.chars().count() + part.trim_end().chars().count() <= WIDTH =>
+            {
+                line.push_str(part);
+            }
+            _ => lines.push(format!("  {part}")),
+        }
+    }
+    lines.iter().map(|line| line.trim_end().to_owned()).collect()
+}

@@ -1,0 +1,157 @@
+//! Runs the trials of `laggard staleness` on several threads. A trial depends only on its number and results are counts, so
+//! the number of threads changes nothing.
+
+use std::{
+    sync::atomic::{AtomicU32, Ordering},
+    thread,
+};
+
+use crate::{
+    base::{Seed, SimDuration},
+    check::{
+        CoordinatorModel, ProbeOutcome, QuorumHistograms, QuorumSizes, ReadProbe, WARS_BATCH, WarsModel,
+        WarsSampler,
+    },
+};
+
+/// How many tasks a thread takes at a time.
+const TASKS_AT_ONCE: u32 = 32;
+/// The runs that find out which waits are too long to simulate.
+const PILOT_RUNS: u32 = 8;
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct TrialPlan {
+    pub(super) seed: Seed,
+    pub(super) count: u32,
+    pub(super) threads: usize,
+}
+
+/// What the simulated reads at one time after the write gave.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct ProbeCounts {
+    pub(super) fresh: u32,
+    pub(super) stale: u32,
+    pub(super) failed: u32,
+    pub(super) too_long: u32,
+}
+
+impl TrialPlan {
+    /// The plan with whole batches of the paper's model.
+    pub(super) fn in_whole_batches(self) -> Self {
+        Self { count: self.count.next_multiple_of(batch_size()), ..self }
+    }
+
+    /// The paper's model, for each of the `quorums`.
+    pub(super) fn run_wars(self, model: &WarsModel, quorums: &[QuorumSizes]) -> Vec<QuorumHistograms> {
+        let batches = Self { count: self.count / batch_size(), ..self };
+        let samplers = batches.share_out(
+            || WarsSampler::new(model, quorums),
+            |sampler, batch| sampler.run_batch(self.seed, batch),
+        );
+        quorums
+            .iter()
+            .map(|sizes| merged(samplers.iter().map(|sampler| sampler.histograms(*sizes))))
+            .collect()
+    }
+
+    /// The model of a preset.
+    pub(super) fn run_coordinators(self, model: &CoordinatorModel) -> Result<QuorumHistograms, &'static str> {
+        let parts = self.share_out(
+            || Ok(QuorumHistograms::default()),
+            |part, trial| match (part.as_mut(), model.trial(self.seed, trial)) {
+                (Ok(histograms), Ok(result)) => {
+                    histograms.visible_after.record(result.visible_after);
+                    histograms.read_latency.record(result.read_latency);
+                    histograms.write_latency.record(result.write_latency);
+                }
+                (_, Err(why)) => *part = Err(why),
+                (Err(_), _) => {}
+            },
+        );
+        parts.into_iter().collect::<Result<Vec<_>, _>>().map(|parts| merged(parts.into_iter()))
+    }
+
+    /// The simulation, with the coordinators that the model draws: counts for each of the `waits`.
+    pub(super) fn run_probes(
+        self,
+        probe: &ReadProbe,
+        model: &CoordinatorModel,
+        waits: &[SimDuration],
+    ) -> Vec<ProbeCounts> {
+        let pilot = Self { count: self.count.min(PILOT_RUNS), ..self }.count_probes(probe, model, waits);
+        let short = waits.iter().zip(&pilot).filter(|(_, counts)| counts.too_long == 0);
+        let short: Vec<SimDuration> = short.map(|(wait, _)| *wait).collect();
+        if short.is_empty() {
+            return pilot;
+        }
+        let mut full = self.count_probes(probe, model, &short).into_iter();
+        let best =
+            |counts: ProbeCounts| if counts.too_long == 0 { full.next().unwrap_or(counts) } else { counts };
+        pilot.into_iter().map(best).collect()
+    }
+
+    fn count_probes(
+        self,
+        probe: &ReadProbe,
+        model: &CoordinatorModel,
+        waits: &[SimDuration],
+    ) -> Vec<ProbeCounts> {
+        let parts = self.share_out(
+            || vec![[0_u32; 4]; waits.len()],
+            |counts, run| {
+                let seed = Seed(self.seed.0.wrapping_add(run));
+                for (counts, outcome) in
+                    counts.iter_mut().zip(probe.run(seed, model.coordinators(self.seed, run), waits))
+                {
+                    counts[outcome as usize] += 1;
+                }
+            },
+        );
+        let counts = |wait: usize| {
+            let sum = |outcome: ProbeOutcome| parts.iter().map(|part| part[wait][outcome as usize]).sum();
+            ProbeCounts {
+                fresh: sum(ProbeOutcome::Fresh),
+                stale: sum(ProbeOutcome::Stale),
+                failed: sum(ProbeOutcome::Failed),
+                too_long: sum(ProbeOutcome::TooLong),
+            }
+        };
+        (0..waits.len()).map(counts).collect()
+    }
+
+    /// Performs each task once, and returns the state of each thread. If no thread can start, this one does it all.
+    fn share_out<State: Send>(
+        self,
+        new: impl Fn() -> State + Sync,
+        perform: impl Fn(&mut State, u64) + Sync,
+    ) -> Vec<State> {
+        let next = AtomicU32::new(0);
+        let work = || {
+            let mut state = new();
+            loop {
+                let first = u64::from(next.fetch_add(1, Ordering::Relaxed)) * u64::from(TASKS_AT_ONCE);
+                let tasks = first..u64::from(self.count).min(first + u64::from(TASKS_AT_ONCE));
+                if tasks.is_empty() {
+                    return state;
+                }
+                tasks.for_each(|task| perform(&mut state, task));
+            }
+        };
+        thread::scope(|scope| {
+            let others: Vec<_> =
+                (1..self.threads).flat_map(|_| thread::Builder::new().spawn_scoped(scope, work)).collect();
+            let own = work();
+            others.into_iter().map(|other| other.join().expect("trials do not panic")).chain([own]).collect()
+        })
+    }
+}
+
+fn batch_size() -> u32 {
+    u32::try_from(WARS_BATCH).expect("a batch is small")
+}
+
+fn merged(parts: impl Iterator<Item = QuorumHistograms>) -> QuorumHistograms {
+    let mut all = QuorumHistograms::default();
+    parts.for_each(|part| all.merge(&part));
+    all
+}
