@@ -28,13 +28,14 @@ mod repeated_lines;
 mod screen;
 mod serve;
 mod settings;
-mod sweep;
-mod sweep_args;
 mod staleness;
 mod staleness_args;
 mod staleness_report;
 mod staleness_trials;
+mod sweep;
+mod sweep_args;
 mod systems;
+mod threads;
 mod why;
 
 use std::ffi::OsString;

@@ -21,10 +21,8 @@ const FLOORS: [&[&str]; 8] = [
     &["protocol", "session", "scenario"],
     &["sim"],
     &["check", "timeline"],
-    &["lab", "histories", "export", "sentences", "statistics"],
+    &["lab", "histories", "export", "sentences", "statistics", "latencies"],
     &["tui", "serve", "classroom", "sweep"],
-    &["lab", "histories", "export", "sentences", "latencies"],
-    &["tui", "serve", "classroom"],
     &["cli", "main"],
 ];
 

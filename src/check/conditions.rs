@@ -9,7 +9,7 @@ use crate::{
         Condition, CountRange, ExpectedOutcome, HistoryModel, OperationCondition, OperationKind,
         ReadCondition, ReplicaCondition,
     },
-    base::{ClientId, Probability, RunPosition, SimDuration},
+    base::{ClientId, KeyId, NodeId, Probability, RunPosition, SimDuration},
     data::{KeyState, Value, Version},
     sim::Simulation,
 };
@@ -56,25 +56,8 @@ impl ConditionJudge<'_> {
             Condition::Diverged => {
                 claim(!self.simulation.converged(), format_args!("all replicas hold the same"))
             }
-            Condition::Replica { node, key, expected }
-                if satisfies(self.simulation.held(*node, *key), expected) =>
-            {
-                Verdict::Holds
-            }
-            Condition::Replica { node, key, expected } => {
-                let (held, names) = (self.simulation.held(*node, *key), self.simulation.names());
-                let (node, key, found) =
-                    (names.node(*node), names.key(*key), format_versions(held.all_versions()));
-                claim(
-                    false,
-                    format_args!("{node} holds {key} = {found}, expected {}", format_expected(expected)),
-                )
-            }
-            Condition::Primary(node) => {
-                let is_primary = self.simulation.primaries().any(|primary| primary == *node);
-                let name = &self.simulation.scenario().replicas[node.index()].name;
-                claim(is_primary, format_args!("{name} does not take itself for the primary"))
-            }
+            Condition::Replica { node, key, expected } => self.judge_replica(*node, *key, expected),
+            Condition::Primary(node) => self.judge_primary(*node),
             Condition::LastRead(read) => self.judge_read(read),
             Condition::LastOperation { kind, client, expected } => {
                 self.judge_operation(*kind, *client, *expected)
@@ -111,6 +94,22 @@ impl ConditionJudge<'_> {
                 unknown @ Verdict::Unknown(_) => unknown,
             },
         }
+    }
+
+    fn judge_replica(&self, node: NodeId, key: KeyId, expected: &ReplicaCondition) -> Verdict {
+        let held = self.simulation.held(node, key);
+        let other = || {
+            let (names, found) = (self.simulation.names(), format_versions(held.all_versions()));
+            let (node, key) = (names.node(node), names.key(key));
+            format!("{node} holds {key} = {found}, expected {}", format_expected(expected))
+        };
+        Verdict::from_evidence((!satisfies(held, expected)).then(other), self.simulation.position())
+    }
+
+    fn judge_primary(&self, node: NodeId) -> Verdict {
+        let is_other = self.simulation.primaries().all(|primary| primary != node);
+        let other = || format!("{} does not take itself for the primary", self.simulation.names().node(node));
+        Verdict::from_evidence(is_other.then(other), self.simulation.position())
     }
 
     fn judge_availability(&self, share: Probability, at: RunPosition) -> Verdict {

@@ -34,10 +34,10 @@ pub(super) fn cures(args: &CuresArgs, out: &mut ConsoleOutput) -> CliResult {
         let changed = apply_changes(Arc::clone(&scenario), &change.set).ok()?;
         (contents(&changed) != contents(&scenario)).then_some((changed, change))
     };
-    let (changed, changes): (Vec<_>, Vec<_>) =
+    let (cured, changes): (Vec<_>, Vec<_>) =
         cure_candidates(&scenario).into_iter().filter_map(accepted).unzip();
     let variant = |scenario| SweepVariant { settings: VariantSettings::default(), scenario };
-    let variants: Vec<_> = std::iter::once(Arc::clone(&scenario)).chain(changed).map(variant).collect();
+    let variants: Vec<_> = std::iter::once(Arc::clone(&scenario)).chain(cured).map(variant).collect();
     let mut pooled = vec![PooledFigures::default(); variants.len()];
     let plan = SweepPlan { variants, seeds: args.seeds, shard: ShardIndex::WHOLE };
     play_all(&plan, args.threads, |row| pooled[row.variant].add(row.seed, &row.figures));

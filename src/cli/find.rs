@@ -2,7 +2,6 @@
 
 use std::{
     io::{self, ErrorKind, IsTerminal as _, Write as _},
-    num::NonZeroUsize,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -16,13 +15,14 @@ use crate::{
         problem::{nearest, quoted},
     },
     system::{IS_WEB_PAGE, WriteMode, write_whole_file},
-    tui::shell_quote,
+    terminal::shell::{set_options, shell_quote},
 };
 
 use super::{
     find_args::{DEFAULT_RUNS, FindArgs},
     given::{apply_changes, load},
     output::{CliResult, ConsoleOutput, file_error},
+    threads::thread_count,
 };
 
 const EXIT_NOT_FOUND: u8 = 1;
@@ -41,8 +41,7 @@ pub(super) fn find(args: &FindArgs, out: &mut ConsoleOutput) -> CliResult {
     }
     let preset = without_script(&*load(&args.preset, out)?).map_err(error)?;
     let preset = apply_changes(Arc::new(preset), &args.set)?;
-    let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
-    let threads = args.threads.and_then(|threads| NonZeroUsize::new(threads.into())).unwrap_or_else(cores);
+    let threads = thread_count(args.threads);
     let options =
         SearchOptions { runs: args.runs, seed: args.seed.map_or(preset.seed, Seed), faults, threads };
     let search = ScriptSearch::new(&args.goal, &preset, options).map_err(error)?;
@@ -137,7 +136,7 @@ fn not_found_text(search: &ScriptSearch, runs: u64, cut_off: u64) -> String {
 fn command_line(args: &FindArgs) -> String {
     let preset = if args.preset == "-" { "-".to_owned() } else { shell_quote(&args.preset) };
     let mut words = vec![format!("laggard find {} {preset}", shell_quote(&args.goal))];
-    words.extend(args.set.iter().map(|change| format!("--set {}", shell_quote(change))));
+    words.extend((!args.set.is_empty()).then(|| set_options(&args.set)));
     words.extend((!args.faults.is_empty()).then(|| format!("--faults {}", args.faults.join(","))));
     words.extend((args.runs != DEFAULT_RUNS).then(|| format!("--runs {}", args.runs)));
     words.extend(args.seed.map(|seed| format!("--seed {seed}")));

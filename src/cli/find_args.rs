@@ -2,6 +2,8 @@
 
 use std::path::PathBuf;
 
+use super::threads::threads_parser;
+
 pub(super) const DEFAULT_RUNS: u64 = 100_000;
 
 const HELP: &str = "\
@@ -35,7 +37,7 @@ pub(super) struct FindArgs {
     #[arg(long, value_name = "N")]
     pub(super) seed: Option<u64>,
     /// The result is the same with any number [default: one for each core]
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1_024))]
+    #[arg(long, value_name = "N", value_parser = threads_parser())]
     pub(super) threads: Option<u16>,
     /// A new file for the found preset, or - for standard output [default: PRESET-GOAL.yaml]
     #[arg(short, long, value_name = "FILE")]

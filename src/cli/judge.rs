@@ -7,13 +7,13 @@ mod screen;
 use std::{
     fs::File,
     io::{self, Read as _},
-    num::NonZeroUsize,
     sync::Arc,
 };
 
 use super::{
     args::JudgeArgs,
     output::{CliResult, ConsoleOutput},
+    threads::thread_count,
 };
 use crate::{
     check::{
@@ -43,7 +43,7 @@ pub(super) fn judge(args: &JudgeArgs, out: &mut ConsoleOutput) -> CliResult {
     let (format, skipped) = (recording.format, recording.skipped);
     let history = histories::build_history(recording, args.model, initial).map_err(malformed)?;
     let budget = Budget { steps: args.steps, memory: (args.memory as usize) << 20 };
-    let threads = std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
+    let threads = thread_count(None);
     if args.screen {
         let imported = ImportedHistory { name: name.to_owned(), format, skipped, history: Arc::new(history) };
         return screen::run(imported, budget, threads, &args.appearance, out);

@@ -1,6 +1,6 @@
 //! `laggard staleness`: chooses the model for a preset, a file or a fit, and runs it.
 
-use std::{path::Path, sync::Arc, thread};
+use std::{path::Path, sync::Arc};
 
 use crate::{
     action::{ConsistencyLevel, CountedReplicas},
@@ -18,6 +18,7 @@ use super::{
     staleness_args::StalenessArgs,
     staleness_report::{QuorumRow, StalenessReport},
     staleness_trials::TrialPlan,
+    threads::thread_count,
 };
 
 const DEFAULT_TRIALS: u32 = 10_000_000;
@@ -34,11 +35,10 @@ pub(super) fn staleness(args: &StalenessArgs, out: &mut ConsoleOutput) -> CliRes
     if args.after.len() > MAX_WAITS {
         return Err(format!("error: --after takes at most {MAX_WAITS} times"));
     }
-    let cores = || thread::available_parallelism().map_or(1, usize::from);
     let plan = TrialPlan {
         seed: Seed(args.seed.unwrap_or(0)),
         count: args.trials.unwrap_or(DEFAULT_TRIALS),
-        threads: args.threads.map_or_else(cores, usize::from),
+        threads: thread_count(args.threads).get(),
     };
     let report = match (&args.preset, &args.file) {
         (Some(preset), _) => from_preset(&apply_changes(load(preset, out)?, &args.set)?, args, plan)?,

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, builder::PossibleValuesParser, value_parser};
 
+use super::threads::threads_parser;
 use crate::{
     base::{Probability, SimDuration},
     latencies::{PUBLISHED_FITS, parse_unit},
@@ -76,8 +77,8 @@ pub(super) struct StalenessArgs {
     #[arg(long, value_name = "N")]
     pub(super) seed: Option<u64>,
     /// The result is the same for any number [default: one for each core]
-    #[arg(long, value_name = "COUNT", value_parser = value_parser!(u8).range(1..))]
-    pub(super) threads: Option<u8>,
+    #[arg(long, value_name = "COUNT", value_parser = threads_parser())]
+    pub(super) threads: Option<u16>,
     /// One JSON object; times in milliseconds, chances from 0 to 1
     #[arg(long)]
     pub(super) json: bool,

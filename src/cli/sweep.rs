@@ -3,10 +3,8 @@
 use std::{
     convert::Infallible,
     io::{self, IsTerminal as _},
-    num::NonZeroUsize,
     path::Path,
     sync::Arc,
-    thread,
 };
 
 use super::{
@@ -15,6 +13,7 @@ use super::{
     output::{CliResult, ConsoleOutput, file_error},
     progress::ProgressLine,
     sweep_args::{MergeArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
+    threads::thread_count,
     why::ExplanationFormat,
 };
 use crate::{
@@ -29,7 +28,6 @@ use crate::{
 
 /// A second try may help.
 const EXIT_INCOMPLETE: u8 = 1;
-const MAX_THREADS: NonZeroUsize = NonZeroUsize::new(1_024).expect("not zero");
 
 pub(super) const NOT_IN_A_PAGE: &str =
     "error: a web page cannot play many runs; the program in a terminal can";
@@ -99,7 +97,7 @@ impl SweepPrinter {
 }
 
 /// Plays all runs of a plan, with a line of progress.
-pub(super) fn play_all(plan: &SweepPlan, threads: Option<NonZeroUsize>, mut consume: impl FnMut(&SweepRow)) {
+pub(super) fn play_all(plan: &SweepPlan, threads: Option<u16>, mut consume: impl FnMut(&SweepRow)) {
     let mut progress = ProgressLine::new(0, plan.runs());
     let Ok(()) = plan.play::<Infallible>(0, thread_count(threads), |rows| {
         rows.iter().for_each(&mut consume);
@@ -108,14 +106,10 @@ pub(super) fn play_all(plan: &SweepPlan, threads: Option<NonZeroUsize>, mut cons
     });
 }
 
-fn thread_count(wanted: Option<NonZeroUsize>) -> NonZeroUsize {
-    wanted.or_else(|| thread::available_parallelism().ok()).unwrap_or(NonZeroUsize::MIN).min(MAX_THREADS)
-}
-
 /// Plays all runs of a plan, and prints each as a whole line at once. The rows themselves show the progress on a terminal.
 fn print_rows(
     plan: &SweepPlan,
-    threads: Option<NonZeroUsize>,
+    threads: Option<u16>,
     out: &mut ConsoleOutput,
     mut print: impl FnMut(&SweepRow, &mut ConsoleOutput),
 ) {
@@ -203,7 +197,7 @@ fn variants(scenario: &Arc<Scenario>, axes: &[SweepAxis]) -> CliResult<Vec<Sweep
 fn write_shard(
     plan: &SweepPlan,
     file: &Path,
-    threads: Option<NonZeroUsize>,
+    threads: Option<u16>,
     out: &mut ConsoleOutput,
 ) -> io::Result<()> {
     survive_file_size_limit();

@@ -1,12 +1,13 @@
 //! The arguments of `laggard cures`, `sweep` and `merge`.
 
-use std::{num::NonZeroUsize, path::PathBuf};
+use std::path::PathBuf;
 
 use clap::{
     ValueEnum,
     builder::{PossibleValuesParser, TypedValueParser},
 };
 
+use super::threads::threads_parser;
 use crate::{
     statistics::Figure,
     sweep::{SeedRange, ShardIndex, SweepAxis},
@@ -39,8 +40,8 @@ pub(super) struct CuresArgs {
     #[arg(long, value_name = "FIRST..LAST", default_value = "1..1000")]
     pub(super) seeds: SeedRange,
     /// How many runs are played at once [default: the number of cores]
-    #[arg(long, value_name = "N")]
-    pub(super) threads: Option<NonZeroUsize>,
+    #[arg(long, value_name = "N", value_parser = threads_parser())]
+    pub(super) threads: Option<u16>,
 }
 
 #[derive(Debug, clap::Args)]

@@ -3,7 +3,7 @@
 use super::{figure::Figure, pooled_figures::FigureEstimates};
 use crate::{
     action::{Command, RoutingPolicy, SessionGuarantee},
-    scenario::{ClientSpec, PresetChange, Scenario, StepAction},
+    scenario::{ClientSpec, PresetChange, Scenario, StepAction, systems::DatabaseSystem},
 };
 
 /// The figures of a preset as it is, and with each change, the best first.
@@ -102,7 +102,7 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
     if scenario.settings.leaderless().is_some() {
         changes.push(PresetChange::new("levels=one", "reads and writes at ONE"));
     }
-    let profile = scenario.system.map(|system| system.profile());
+    let profile = scenario.system.map(DatabaseSystem::profile);
     changes.retain(|change| profile.is_none_or(|profile| profile.has_settings_for(change)));
     let has_wrong_clock = scenario.replicas.iter().any(|replica| replica.skew != 0 || replica.drift != 0);
     if has_wrong_clock || commands().any(|command| matches!(command, Command::Skew { .. })) {

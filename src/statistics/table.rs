@@ -57,7 +57,8 @@ impl FigureTable {
             let full = cells(figure, rows, Abridgement::Nothing);
             if full.iter().all(|cell| cell == "-") {
                 continue;
-            } else if figure.base().is_some() && full.iter().all(|cell| cell == "0" || cell == "-") {
+            }
+            if figure.base().is_some() && full.iter().all(|cell| cell == "0" || cell == "-") {
                 zero.push(figure.title());
             } else if level >= Abridgement::EqualColumns
                 && rows.len() > 1

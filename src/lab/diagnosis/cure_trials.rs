@@ -33,10 +33,10 @@ impl CureTrials {
     pub(super) fn new(target: &PreventionTarget, changes: impl Iterator<Item = PresetChange>) -> Self {
         let unchanged =
             (PresetChange { set: Vec::new(), description: String::new() }, Arc::clone(&target.scenario));
-        let changed =
+        let cured =
             changes.filter_map(|change| Some((target.scenario.with_changes(&change.set).ok()?, change)));
         let all =
-            std::iter::once(unchanged).chain(changed.map(|(scenario, change)| (change, Arc::new(scenario))));
+            std::iter::once(unchanged).chain(cured.map(|(scenario, change)| (change, Arc::new(scenario))));
         let variants = all.map(|(change, scenario)| (change, scenario, PooledFigures::default())).collect();
         Self { variants, round: Vec::new(), steps: 0, is_over: false }
     }

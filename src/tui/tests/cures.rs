@@ -24,8 +24,8 @@ fn cures_of_a_stale_read(seeds: u64) -> (Stage, Arc<CureRanking>) {
 #[test]
 fn the_commands_of_the_user_are_played_under_a_thousand_seeds_and_enter_shows_the_best_cure_beside_them() {
     let (mut stage, ranking) = cures_of_a_stale_read(1_000);
-    let stale = |index: usize| ranking.rows()[index].get(Figure::ANOMALIES[0]).map(|it| it.value);
-    assert_eq!((stale(0), stale(1), ranking.cures[0].effect), (Some(1.0), Some(0.0), CureEffect::Cures));
+    let share = |index: usize| ranking.rows()[index].get(Figure::ANOMALIES[0]).map(|it| it.value);
+    assert_eq!((share(0), share(1), ranking.cures[0].effect), (Some(1.0), Some(0.0), CureEffect::Cures));
     assert!(ranking.cures.iter().any(|cure| cure.effect == CureEffect::NoGain));
     for (width, height) in [(80, 24), (120, 36), (200, 55)] {
         let text = stage.text(width, height);
