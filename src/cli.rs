@@ -115,7 +115,7 @@ fn dispatch(args: &Args, out: &mut ConsoleOutput) -> CliResult {
             let format = if *json { ExplanationFormat::Json } else { ExplanationFormat::Sentences };
             match (why, seeds) {
                 (Some(subject), _) => why::why(&scenario, seed, (subject, at), format, out),
-                (None, Some(seeds)) => sweep::run_seeds(scenario, *seeds, format, out),
+                (None, Some(seeds)) => sweep::run_seeds(&scenario, *seeds, format, out),
                 (None, None) if *json => Ok(json::run(&scenario, seed, out)),
                 (None, None) => Ok(headless::run(&scenario, seed, out)),
             }

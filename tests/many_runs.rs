@@ -132,7 +132,7 @@ fn run_with_seeds_counts_the_runs_that_go_wrong_and_names_the_first() {
     assert!((5..100).contains(&failed.len()), "{}", failed.len());
     let run = output(&[&arguments]);
     let text = String::from_utf8_lossy(&run.stdout);
-    let line = text.lines().find(|line| line.contains("FAILS")).expect("a line");
+    let line = text.lines().find(|line| line.contains("checks")).expect("a line");
     let numbers: Vec<&str> = line.split(|c: char| !c.is_ascii_digit()).filter(|it| !it.is_empty()).collect();
     assert_eq!(numbers, [&failed.len().to_string(), "200", &failed[0]["seed"].to_string()]);
     assert_eq!(run.status.code(), Some(1));
@@ -149,6 +149,14 @@ fn systems_with_different_protocols_can_be_compared() {
         rows.iter().map(|row| row["stale_reads"].as_u64()).collect::<Vec<_>>(),
         [1, 1, 1, 0].map(Some)
     );
+}
+
+#[test]
+fn a_tilde_stands_for_the_default_and_quotes_keep_a_comma() {
+    let axes = ["--over", "network.latency=~,80ms", "--over", "title=\"a, b\""];
+    let mut rows = objects(&printed(&[&["sweep", "quorum", "--seeds", "1..1", "--format", "jsonl"], &axes]));
+    rows[1]["network.latency"] = "~".into();
+    assert_eq!((rows.len(), &rows[0], &rows[0]["slowest_read_ms"]), (2, &rows[1], &160.0.into()));
 }
 
 #[test]

@@ -356,3 +356,22 @@ fn the_command_line_opens_files_of_latencies_and_a_link_does_not() {
         "{refused:?}"
     );
 }
+
+#[test]
+fn a_link_takes_half_of_a_measured_time_and_an_apply_all_of_it() {
+    let slowest = |path: &str| {
+        let change = format!("{path}={{measured: {{file: assets/latencies/ping.txt}}}}");
+        let expanded = laggard::latencies::expand_change(&change).expect("a file").text;
+        Scenario::find("postgres-saved-profile")
+            .expect("built in")
+            .with_changes(std::slice::from_ref(&expanded))
+            .expect("a preset");
+        expanded.rsplit("is: ").next().map(|last| last.trim_end_matches(['}', ']']).to_owned())
+    };
+    let paths = [
+        "network.latency",
+        "cluster.replication.postgres.apply",
+        "cluster.replication.postgres.apply_at.db2",
+    ];
+    assert_eq!(paths.map(slowest), ["50.5ms", "101ms", "101ms"].map(|time| Some(time.to_owned())));
+}

@@ -101,8 +101,9 @@ pub(super) fn apply_changes(scenario: Arc<Scenario>, set: &[String]) -> CliResul
     if set.is_empty() {
         return Ok(scenario);
     }
-    let mut changed =
-        measured::change_with_files(&scenario, set).map_err(|problem| format!("error: --set {problem}"))?;
+    let mut changed = measured::change_with_files(&scenario, set).map_err(|problem| {
+        if problem.starts_with("error") { problem } else { format!("error: --set {problem}") }
+    })?;
     // The commands of a journal are no part of its text.
     if changed.is_saved_session() && changed.script.len() == 1 {
         changed.script.clone_from(&scenario.script);

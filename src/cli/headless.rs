@@ -100,7 +100,7 @@ fn print_summary(report: &RunReport, out: &mut ConsoleOutput) {
     }
 }
 
-fn expectation_text(finding: &ExpectationResult) -> String {
+pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
     let place = if finding.line > 0 { format!(" (line {})", finding.line) } else { String::new() };
     match &finding.verdict {
         Verdict::Holds => format!("  holds    {}{place}", finding.what),

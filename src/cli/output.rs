@@ -19,11 +19,13 @@ pub(super) type CliResult<T = u8> = Result<T, String>;
 #[derive(Debug)]
 pub(super) struct ConsoleOutput {
     out: BufWriter<io::Stdout>,
+    /// The exit status if standard output cannot be written.
+    pub(super) failed_write_status: u8,
 }
 
 impl Default for ConsoleOutput {
     fn default() -> Self {
-        Self { out: BufWriter::with_capacity(1 << 16, io::stdout()) }
+        Self { out: BufWriter::with_capacity(1 << 16, io::stdout()), failed_write_status: EXIT_REFUSED }
     }
 }
 
@@ -33,7 +35,7 @@ impl ConsoleOutput {
     }
 
     pub(super) fn print_bytes(&mut self, bytes: &[u8]) {
-        exit_on_error(&self.out.write_all(bytes));
+        exit_on_error(&self.out.write_all(bytes), self.failed_write_status);
     }
 
     /// Writes the result of a command to the file, or to standard output without one.
@@ -48,12 +50,12 @@ impl ConsoleOutput {
     }
 
     pub(super) fn flush(&mut self) {
-        exit_on_error(&self.out.flush());
+        exit_on_error(&self.out.flush(), self.failed_write_status);
     }
 
     /// Prints to standard error, after everything that was printed before.
     pub(super) fn error(&mut self, text: &str) {
-        exit_on_error(&self.out.flush());
+        self.flush();
         let newline = if text.ends_with('\n') { "" } else { "\n" };
         let _ = write!(io::stderr(), "{text}{newline}");
     }
@@ -67,18 +69,18 @@ impl ConsoleOutput {
 
 impl Drop for ConsoleOutput {
     fn drop(&mut self) {
-        exit_on_error(&self.out.flush());
+        self.flush();
     }
 }
 
 /// Ends the program: results that nobody can read are useless. A closed pipe is no error.
-fn exit_on_error(written: &io::Result<()>) {
+fn exit_on_error(written: &io::Result<()>, status: u8) {
     if let Err(error) = written {
         if error.kind() == io::ErrorKind::BrokenPipe {
             std::process::exit(0);
         }
         let _ = writeln!(io::stderr(), "error: standard output could not be written: {error}");
-        std::process::exit(i32::from(EXIT_REFUSED));
+        std::process::exit(i32::from(status));
     }
 }
 

@@ -10,6 +10,7 @@ use std::{
 use super::{
     figure_tables::{NamedRow, output_width, paragraph, runs_text, table_text},
     given::{apply_changes, load},
+    headless::expectation_text,
     output::{CliResult, ConsoleOutput, file_error},
     progress::ProgressLine,
     sweep_args::{MergeArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
@@ -17,6 +18,7 @@ use super::{
     why::ExplanationFormat,
 };
 use crate::{
+    lab,
     scenario::{Scenario, units::group_digits},
     statistics::{BarPlot, FigureEstimates, PooledFigures, RunCount},
     sweep::{
@@ -133,12 +135,13 @@ pub(super) fn sweep(args: &SweepArgs, out: &mut ConsoleOutput) -> CliResult {
     }
     exit_on_termination();
     let mut output = args.output;
-    if args.shard.is_some() && args.out.is_some() && (output.format.is_some() || output.plot.is_some()) {
-        return Err(
-            "error: a shard with --out prints nothing\nhelp: give --format and --plot to `laggard merge`"
-                .into(),
-        );
+    let is_summary =
+        matches!(output.format, Some(SweepFormatArg::Table | SweepFormatArg::Svg)) || output.plot.is_some();
+    if args.shard.is_some() && (is_summary || args.out.is_some() && output.format.is_some()) {
+        let rule = "a shard prints its runs, or nothing with --out";
+        return Err(format!("error: {rule}\nhelp: give --format and --plot to `laggard merge`"));
     }
+    out.failed_write_status = EXIT_INCOMPLETE;
     let scenario = apply_changes(load(&args.runs.preset, out)?, &args.runs.set)?;
     let (seeds, shard) = (args.runs.seeds, args.shard.unwrap_or(ShardIndex::WHOLE));
     let plan = SweepPlan { variants: variants(&scenario, &args.over)?, seeds, shard };
@@ -174,7 +177,7 @@ fn variants(scenario: &Arc<Scenario>, axes: &[SweepAxis]) -> CliResult<Vec<Sweep
     for (index, SweepAxis { path, values }) in axes.iter().enumerate() {
         if axes[..index].iter().any(|earlier| earlier.path == *path) {
             return Err(format!(
-                "error: --over {path} stands twice\nhelp: list all its values in one --over"
+                "error: --over {path} is given twice\nhelp: list all its values in one --over"
             ));
         } else if all.len() * values.len() > SweepPlan::MAX_VARIANTS {
             let limit = group_digits(SweepPlan::MAX_VARIANTS);
@@ -189,7 +192,10 @@ fn variants(scenario: &Arc<Scenario>, axes: &[SweepAxis]) -> CliResult<Vec<Sweep
     }
     let variant = |settings: VariantSettings| {
         let changed = apply_changes(Arc::clone(scenario), &settings.changes());
-        Ok(SweepVariant { scenario: changed.map_err(|why| why.replacen("--set", "--over", 1))?, settings })
+        Ok(SweepVariant {
+            scenario: changed.map_err(|why| why.replacen("error: --set", "error: --over", 1))?,
+            settings,
+        })
     };
     all.into_iter().map(variant).collect()
 }
@@ -225,6 +231,7 @@ pub(super) fn merge(args: &MergeArgs, out: &mut ConsoleOutput) -> CliResult {
     if IS_WEB_PAGE {
         return Err(NOT_IN_A_PAGE.into());
     }
+    out.failed_write_status = EXIT_INCOMPLETE;
     let merged = ShardSet::find(&args.paths).and_then(|shards| {
         let (mut printer, seeds) =
             (SweepPrinter::new(args.output, shards.variants.iter().cloned(), out), shards.seeds);
@@ -243,7 +250,7 @@ pub(super) fn merge(args: &MergeArgs, out: &mut ConsoleOutput) -> CliResult {
 
 /// `laggard run --seeds`. The exit status is the worst of the runs.
 pub(super) fn run_seeds(
-    scenario: Arc<Scenario>,
+    scenario: &Arc<Scenario>,
     seeds: SeedRange,
     format: ExplanationFormat,
     out: &mut ConsoleOutput,
@@ -254,7 +261,7 @@ pub(super) fn run_seeds(
     let (title, settings, mut pooled) =
         (scenario.title.clone(), VariantSettings::default(), PooledFigures::default());
     let has_claims = !scenario.expect.is_empty() || scenario.script.iter().any(|step| step.claim.is_some());
-    let variants = vec![SweepVariant { settings: settings.clone(), scenario }];
+    let variants = vec![SweepVariant { settings: settings.clone(), scenario: Arc::clone(scenario) }];
     let plan = SweepPlan { variants, seeds, shard: ShardIndex::WHOLE };
     if matches!(format, ExplanationFormat::Json) {
         print_rows(&plan, None, out, |row, out| {
@@ -268,9 +275,14 @@ pub(super) fn run_seeds(
         let row = NamedRow { group: None, name: String::new(), figures: &pooled.estimates() };
         out.print(&paragraph(&format!("{title}  ({})", runs_text(pooled.runs(), 1, seeds))));
         out.print(&format!("\n{}\n{}", table_text("", &[row]), findings_text(&pooled)));
-        let is_judged =
+        let open =
             [RunCount::FailedExpectations, RunCount::UnknownExpectations].map(|it| pooled.affected(it));
-        if has_claims && is_judged == [None, None] {
+        if let Some(affected) = open[0].or(open[1]) {
+            let findings = lab::run(scenario, affected.first, |_, _| ()).findings;
+            for finding in findings.iter().filter(|finding| !finding.verdict.holds()) {
+                out.print(&format!("{}\n", expectation_text(finding)));
+            }
+        } else if has_claims {
             out.print("All claims and expectations hold in every run.\n");
         }
     }
@@ -290,7 +302,7 @@ fn findings_text(pooled: &PooledFigures) -> String {
         (RunCount::Refused, "An operation is refused"),
         (RunCount::TimedOut, "An operation times out"),
         (RunCount::UnknownExpectations, "A verdict is unknown"),
-        (RunCount::FailedExpectations, "A claim, expectation or step FAILS"),
+        (RunCount::FailedExpectations, "The preset's own checks fail"),
     ];
     let line = |(count, what): (RunCount, &str)| {
         let affected = pooled.affected(count)?;

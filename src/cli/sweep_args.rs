@@ -72,7 +72,7 @@ pub(super) struct MergeArgs {
 
 #[derive(Debug, Clone, Copy, Default, clap::Args)]
 pub(super) struct SweepOutputArgs {
-    /// What to print [default: table; for a shard: jsonl, or nothing with --out]
+    /// What to print [default: table; a shard prints jsonl]
     #[arg(long, value_enum)]
     pub(super) format: Option<SweepFormatArg>,
     /// The figure to plot [default: the first one that differs between the settings]

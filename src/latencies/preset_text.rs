@@ -55,20 +55,22 @@ pub fn expand_change(change: &str) -> Result<ExpandedText, String> {
     let Some((path, document)) = parsed else {
         return Ok(ExpandedText { text: change.to_owned(), notes: Vec::new() });
     };
-    let key = path.rsplit('.').next().unwrap_or_default();
-    let value = expand(&document, key, Path::new("")).map_err(|(_, why)| why)?;
+    let value = expand(&document, path, Path::new("")).map_err(|(_, why)| why)?;
     Ok(ExpandedText { text: format!("{path}={}", value.text), ..value })
 }
 
-/// `root_key` is the key that the whole document is the value of.
+/// `root_path` is the setting that the whole document is the value of.
 fn expand(
     document: &DocumentTree,
-    root_key: &str,
+    root_path: &str,
     folder: &Path,
 ) -> Result<ExpandedText, (DocumentPath, String)> {
+    let is_apply = |path: &DocumentPath| {
+        root_path.split('.').chain(path.keys()).any(|key| matches!(key, "apply" | "apply_at"))
+    };
     let is_measured = |path: &DocumentPath| {
-        let keys: Vec<&str> = [root_key].into_iter().chain(path.keys()).collect();
-        matches!(keys[..], [.., key, "measured"] if LATENCY_KEYS.contains(&key))
+        let keys: Vec<&str> = root_path.split('.').chain(path.keys()).collect();
+        matches!(keys[..], [.., key, "measured"] if LATENCY_KEYS.contains(&key) || is_apply(path))
     };
     // An alias gives one place several paths.
     let paths = document.paths().into_iter().filter(is_measured);
@@ -77,7 +79,10 @@ fn expand(
     let source = &document.source().text;
     let (mut text, mut notes, mut copied) = (String::new(), Vec::new(), 0);
     for (start, path) in places {
-        let (quantiles, note) = read_link(document, &path, folder).map_err(|why| (path.clone(), why))?;
+        // A link's file holds round trips. The time that a replica takes to apply a write has no way back.
+        let usual_share = Probability::percent(if is_apply(&path) { 100 } else { 50 });
+        let (quantiles, note) =
+            read_link(document, (&path, usual_share), folder).map_err(|why| (path.clone(), why))?;
         let end = document.value_range(&path).end;
         let (Some(before), Some(replaced), ..=MAX_BYTES) =
             (source.get(copied..start), source.get(start..end), text.len())
@@ -101,7 +106,7 @@ fn expand(
 /// The quantiles of one way as YAML, and a note on them.
 fn read_link(
     document: &DocumentTree,
-    path: &DocumentPath,
+    (path, usual_share): (&DocumentPath, Probability),
     folder: &Path,
 ) -> Result<(String, String), String> {
     let option = |name: &str| document.scalar_text(&path.key(name));
@@ -111,7 +116,7 @@ fn read_link(
     let unit = option("unit").map(|word| parse_unit(&word)).transpose()?;
     let share = option("share").map(|share| parse_share(&share)).transpose();
     let share = share.map_err(|error| format!("share: {error}"))?.and_then(Probability::new);
-    let share = share.unwrap_or(Probability::percent(50));
+    let share = share.unwrap_or(usual_share);
     // A pipe or a device might never end.
     let place = Path::new(".").join(folder).join(&file);
     let measurement = if place.exists() && !place.is_file() {
@@ -122,7 +127,7 @@ fn read_link(
     let measurement = measurement.map_err(|error| error.describe(&file, OptionSyntax::Yaml))?;
     let mut lines = vec![
         format!("{}: {}", quoted(&file), measurement.summary().join(", ")),
-        format!("One way takes {share} of these times. No message is slower than that share of the max."),
+        format!("Each delay is {share} of such a time, so none is longer than {share} of the max."),
     ];
     let is_wide = measurement.series.has_wide_buckets();
     lines.extend(is_wide.then(|| "Its buckets are wide; their values are spread evenly.".to_owned()));

@@ -7,6 +7,7 @@
 //! set.n=3                    gives this value to every `set` step that changes `n`
 //! if_version.ann=last        makes every write of ann conditional
 //! promote_instead_of.a=b     promotes b wherever the script promotes or restarts a
+//! network.loss=~             removes the setting, so that its default counts
 //! system=redis               also removes the settings of another protocol
 //! ```
 
@@ -76,6 +77,7 @@ fn apply_change(preset: &mut Value, change: &str) -> Result<(), String> {
                 Some(("promote_instead_of", replica)) => {
                     change_steps(preset, |step| promote_instead(step, replica, &value));
                 }
+                _ if value.is_null() => remove_entry(preset, path)?,
                 _ => *entry_mut(preset, path)? = value,
             }
             Ok(())
@@ -130,6 +132,17 @@ fn promote_instead(step: &mut Value, replica: &str, other: &Value) -> Option<()>
     let promote = step.get_mut("promote")?;
     let promoted = if promote.is_mapping() { promote.get_mut("replica")? } else { promote };
     (*promoted == replica).then(|| promoted.clone_from(other))
+}
+
+/// Leaves a setting to its default. An item of a list becomes null.
+fn remove_entry(preset: &mut Value, path: &str) -> Result<(), String> {
+    *entry_mut(preset, path)? = Value::Null;
+    let (parent, key) = match path.rsplit_once('.') {
+        Some((parent, key)) => (entry_mut(preset, parent)?, key),
+        None => (preset, path),
+    };
+    drop(parent.as_mapping_mut().and_then(|parent| parent.shift_remove(key)));
+    Ok(())
 }
 
 /// The value at a path with dots; missing maps are created.

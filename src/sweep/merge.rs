@@ -32,7 +32,7 @@ pub enum MergeError {
     /// The list is in the form of `sbatch --array`.
     #[error("of {count} shards these are missing: {list}\nhelp: start them again with the same command")]
     Missing { count: u64, list: String },
-    #[error("{}, line {}: this is not the row that belongs there\nhelp: remove the file, and play its shard again", .0.display(), .1)]
+    #[error("{}, line {}: a row is missing or damaged\nhelp: remove the file, and play its shard again", .0.display(), .1)]
     Damaged(PathBuf, u64),
 }
 

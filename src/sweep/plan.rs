@@ -102,28 +102,30 @@ impl FromStr for ShardIndex {
 impl FromStr for SweepAxis {
     type Err = String;
 
-    /// Commas inside brackets and braces belong to a value.
+    /// Commas inside brackets, braces and double quotes belong to a value.
     fn from_str(text: &str) -> Result<Self, String> {
         let (path, list) =
             text.split_once('=').ok_or("write SETTING=a,b,c, such as network.loss=0%,1%,5%")?;
         if path == "seed" {
             return Err("seeds have an option of their own: --seeds 1..1000".into());
         }
-        let mut depth = 0_usize;
+        let (mut depth, mut is_quoted) = (0_usize, false);
         let values = list.split(|c| {
             match c {
+                '"' => is_quoted = !is_quoted,
+                _ if is_quoted => {}
                 '[' | '{' | '(' => depth += 1,
                 ']' | '}' | ')' => depth = depth.saturating_sub(1),
                 _ => {}
             }
-            c == ',' && depth == 0
+            c == ',' && depth == 0 && !is_quoted
         });
         let values: Vec<String> = values.map(|value| value.trim().to_owned()).collect();
         if values.iter().any(String::is_empty) {
             return Err("a value is empty; write ~ for the default".into());
         }
         match values.iter().enumerate().find(|(index, value)| values[..*index].contains(value)) {
-            Some((_, value)) => Err(format!("{value} stands twice")),
+            Some((_, value)) => Err(format!("`{value}` is given twice")),
             None => Ok(Self { path: path.into(), values }),
         }
     }

@@ -71,9 +71,9 @@ fn a_system_is_offered_only_what_it_has_in_its_own_words() {
     let offered = |preset: &str| {
         let scenario = Scenario::find(preset).expect("built in");
         let changes = cure_candidates(&scenario).into_iter();
-        changes
-            .map(|it| format!("{} {}\n", it.set[0], own_settings(&scenario, &it).unwrap_or_default()))
-            .collect::<String>()
+        let lines =
+            changes.map(|it| format!("{} {}", it.set[0], own_settings(&scenario, &it).unwrap_or_default()));
+        lines.collect::<Vec<_>>().join("\n") + "\n"
     };
     let (cassandra, redis) = (offered("cassandra-zombie"), offered("redis-failover"));
     assert!(

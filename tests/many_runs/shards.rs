@@ -161,5 +161,9 @@ fn a_closed_pipe_ends_a_shard_quietly_and_a_folder_that_cannot_be_made_is_worth_
         BufReader::new(child.stdout.take().expect("a pipe")).lines().next().expect("a line").expect("text");
     assert!(first.starts_with("{\"seed\":2,"), "{first}");
     assert_eq!(child.wait_with_output().expect("an end").stderr, b"");
+    if let Ok(full) = fs::File::create("/dev/full") {
+        let status = command(&[&SWEEP, &["--shard", "0/2"]]).stdout(full).stderr(Stdio::null()).status();
+        assert_eq!(status.expect("a program").code(), Some(1));
+    }
     assert_eq!(output(&[&SWEEP, &["--out", "Cargo.toml/results"]]).status.code(), Some(1));
 }

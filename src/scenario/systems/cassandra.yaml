@@ -2,6 +2,16 @@ title: Cassandra
 reference: "Apache Cassandra 5: manual, conf/cassandra.yaml, TableParams.java"
 presets: [cassandra-hints, cassandra-zombie, cassandra-undead, cassandra-multi-dc]
 
+own_settings:
+  levels=one: "CONSISTENCY ONE"
+  levels=quorum: "CONSISTENCY QUORUM"
+  levels=all: "CONSISTENCY ALL"
+  read_repair=blocking: "ALTER TABLE NAME WITH read_repair = 'BLOCKING'"
+  hints: "hinted_handoff_enabled = true; Cassandra looks after hints every 10 s"
+  anti_entropy: "nodetool repair on a schedule; a real repair takes far longer"
+  tombstones.gc_grace: "ALTER TABLE NAME WITH gc_grace_seconds = {s}"
+  n: "replication_factor {}"
+
 cluster:
   replication:
     leaderless:
@@ -29,13 +39,3 @@ cluster:
         compact_every: 1h     # chosen here: compaction follows the load
       anti_entropy: off       # manual, Repair: runs when an operator starts it
   conflicts: last_write_wins  # manual, Architecture, Dynamo, Data versioning: the latest timestamp wins
-
-own_settings:
-  levels=one: "CONSISTENCY ONE"
-  levels=quorum: "CONSISTENCY QUORUM"
-  levels=all: "CONSISTENCY ALL"
-  read_repair=blocking: "ALTER TABLE NAME WITH read_repair = 'BLOCKING'"
-  hints: "hinted_handoff_enabled = true; Cassandra looks after hints every 10 s"
-  anti_entropy: "nodetool repair on a schedule; a real repair takes far longer"
-  tombstones.gc_grace: "ALTER TABLE NAME WITH gc_grace_seconds = {s}"
-  n: "replication_factor {}"

@@ -2,6 +2,10 @@ title: Azure Cosmos DB
 reference: Azure Cosmos DB documentation, Consistency levels; one write region, each zone of the preset is a region
 presets: [cosmos-levels]
 
+own_settings:
+  level=strong: "the default consistency level Strong"
+  levels=strong: "no weaker level in a request"
+
 cluster:
   replicas: 4           # Consistency levels: a four replica set in each region
   replication:
@@ -12,7 +16,3 @@ cluster:
         timeout: 3s     # chosen here: how a region finds a leader is not published
       ack_every: 1s     # chosen here: how often replicas report is not published
       timeout: 2s       # chosen here: clients choose
-
-own_settings:
-  level=strong: "the default consistency level Strong"
-  levels=strong: "no weaker level in a request"

@@ -2,6 +2,9 @@ title: CouchDB
 reference: "Apache CouchDB 3.5: manual, Replication and conflict model; PouchDB 9.0, tried; each replica is a database"
 presets: [couchdb-notes]
 
+own_settings:
+  anti_entropy: "a continuous replication"
+
 cluster:
   replication:
     leaderless:
@@ -22,6 +25,3 @@ cluster:
         style: push_pull     # chosen here: two databases replicate both ways
         digest: vector       # chosen here: a replication asks for the revisions that it lacks
   conflicts: winner          # manual, Replication and conflict model: all replicas pick the same revision and keep the others
-
-own_settings:
-  anti_entropy: "a continuous replication"

@@ -2,6 +2,10 @@ title: DynamoDB global tables
 reference: Amazon DynamoDB Developer Guide, Global tables (version 2019.11.21); each zone of the preset is a region
 presets: [dynamodb-global]
 
+own_settings:
+  levels=strong: "ConsistentRead=true"
+  level=strong: "multi-Region strong consistency"
+
 cluster:
   replication:
     multi_region:
@@ -11,7 +15,3 @@ cluster:
         timeout: 3s   # chosen here: ATC 2022, §3, has the leader hold a lease, and does not say how long
       ack_every: 1s   # chosen here: how often replicas report is not published
       timeout: 2s     # chosen here: clients choose
-
-own_settings:
-  levels=strong: "ConsistentRead=true"
-  level=strong: "multi-Region strong consistency"

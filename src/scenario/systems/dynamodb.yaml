@@ -2,6 +2,9 @@ title: DynamoDB
 reference: Amazon DynamoDB Developer Guide; Elhemali et al., Amazon DynamoDB, USENIX ATC 2022
 presets: [dynamodb-stale-read]
 
+own_settings:
+  levels=strong: "ConsistentRead=true"
+
 cluster:
   replication:
     multi_region:
@@ -11,6 +14,3 @@ cluster:
         timeout: 3s   # chosen here: ATC 2022, §3, has the leader hold a lease, and does not say how long
       ack_every: 1s   # chosen here: how often replicas report is not published
       timeout: 2s     # chosen here: clients choose
-
-own_settings:
-  levels=strong: "ConsistentRead=true"

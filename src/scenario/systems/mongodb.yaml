@@ -2,6 +2,13 @@ title: MongoDB replica set
 reference: "MongoDB 5 to 8: manual, repl_set_config.idl"
 presets: [mongodb-rollback]
 
+own_settings:
+  acks=majority: "w=majority"
+  acks: "a write concern w that counts every member"
+  reads_from=primary: "readPreference=primary"
+  durability=journal: "journal=true"
+  election: "settings.electionTimeoutMillis = {ms}"
+
 cluster:
   replication:
     primary:
@@ -14,10 +21,3 @@ cluster:
         timeout: 10s              # repl_set_config.idl: electionTimeoutMillis 10000
       durability: journal         # repl_set_config.idl: writeConcernMajorityJournalDefault true
       timeout: 2s                 # chosen here: clients choose; wtimeout and timeoutMS have no default
-
-own_settings:
-  acks=majority: "w=majority"
-  acks: "a write concern w that counts every member"
-  reads_from=primary: "readPreference=primary"
-  durability=journal: "journal=true"
-  election: "settings.electionTimeoutMillis = {ms}"

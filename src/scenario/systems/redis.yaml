@@ -2,6 +2,18 @@ title: Redis with Sentinel
 reference: "Redis 7: redis.conf and sentinel.conf as shipped"
 presets: [redis-failover, redis-after-the-heal, redis-wait]
 
+own_settings:
+  acks=majority: "WAIT for half of the replicas, rounded up, after each write"
+  acks: "WAIT {} TIMEOUT after each write"
+  min_replicas: "min-replicas-to-write {}"
+  max_lag: "min-replicas-max-lag {s}"
+  reads_from=primary: "clients ask Sentinel for the master, also for reads"
+  cut_off=refuse: "replica-serve-stale-data no"
+  durability=journal: "appendonly yes, appendfsync always"
+  sync_delay: "repl-diskless-sync-delay {s}"
+  failover: "sentinel down-after-milliseconds NAME {ms}"
+  failover.after: "sentinel down-after-milliseconds NAME {ms}"
+
 cluster:
   replication:
     primary:
@@ -19,15 +31,3 @@ cluster:
         quorum: 2                 # sentinel.conf: monitor mymaster … 2
       durability: {snapshot: 1h}  # redis.conf: save 3600 1 (that for 100 and 10000 changes sooner is left out); appendonly no
       timeout: 2s                 # chosen here: clients choose
-
-own_settings:
-  acks=majority: "WAIT for half of the replicas, rounded up, after each write"
-  acks: "WAIT {} TIMEOUT after each write"
-  min_replicas: "min-replicas-to-write {}"
-  max_lag: "min-replicas-max-lag {s}"
-  reads_from=primary: "clients ask Sentinel for the master, also for reads"
-  cut_off=refuse: "replica-serve-stale-data no"
-  durability=journal: "appendonly yes, appendfsync always"
-  sync_delay: "repl-diskless-sync-delay {s}"
-  failover: "sentinel down-after-milliseconds NAME {ms}"
-  failover.after: "sentinel down-after-milliseconds NAME {ms}"

@@ -2,6 +2,14 @@ title: Riak KV
 reference: "Riak KV 2 and 3, a bucket type of one's own: manual, riak_core_bucket_type.erl, riak_kv.schema"
 presets: [riak-siblings, sibling-explosion]
 
+own_settings:
+  levels=one: "w=1, r=1"
+  levels: "w={}, r={}"
+  sloppy=false: "pw and pr as high as w and r"
+  cluster.conflicts=siblings: "allow_mult true"
+  anti_entropy: "anti_entropy = active, anti_entropy.tick = {s}s"
+  n: "n_val {}"
+
 cluster:
   replication:
     leaderless:
@@ -29,11 +37,3 @@ cluster:
   versions:
     kind: dotted             # riak_core_bucket_type.erl: dvv_enabled true
     truncate_at: 50          # riak_core_bucket_type.erl: big_vclock and small_vclock 50
-
-own_settings:
-  levels=one: "w=1, r=1"
-  levels: "w={}, r={}"
-  sloppy=false: "pw and pr as high as w and r"
-  cluster.conflicts=siblings: "allow_mult true"
-  anti_entropy: "anti_entropy = active, anti_entropy.tick = {s}s"
-  n: "n_val {}"

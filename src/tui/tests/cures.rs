@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::stage::Stage;
 use crate::{
+    scenario::Scenario,
     statistics::{CureEffect, CureRanking, Figure},
     terminal::theme::ASCII,
     tui::ui::View,
@@ -11,8 +12,9 @@ use crate::{
 
 /// Green is written, and read too early at the second replica. Waits for the figures of at least `seeds` seeds.
 fn cures_of_a_stale_read(seeds: u64) -> (Stage, Arc<CureRanking>) {
-    let mut stage = Stage::after(3, " w2re⏎");
-    for _ in 0..100_000 {
+    let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
+    stage.keys("w|2re⏎");
+    for _ in 0..10_000 {
         if let Some(ranking) = stage.snapshot().explanation.cures.clone().filter(|it| it.runs >= seeds) {
             return (stage, ranking);
         }

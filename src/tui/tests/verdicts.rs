@@ -62,7 +62,7 @@ fn what_would_have_prevented_it_is_tried() {
 fn enter_on_what_would_have_prevented_it_shows_both_runs() {
     let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
     stage.keys("w|2r");
-    stage.keys("e⏎⏎");
+    stage.keys("e⏎quorum⏎");
     let text = stage.text(120, 36);
     assert!(text.contains("with reads and writes at QUORUM"), "{text}");
     let reads = text.lines().find(|line| line.contains("stale reads")).unwrap_or_default();
