@@ -57,6 +57,16 @@ fn the_documented_columns_are_those_of_a_sweep() {
 }
 
 #[test]
+fn the_documented_preset_for_how_often_has_some_stale_reads() {
+    let text = fs::read_to_string(root().join("docs/many-runs.md")).expect("the document");
+    let preset = text.split("```yaml\n").nth(1).and_then(|rest| rest.split("```").next()).expect("a preset");
+    let scenario = laggard::scenario::Scenario::from_text("docs", preset.as_bytes()).expect("a preset");
+    let tally =
+        laggard::lab::run(&scenario.into(), laggard::base::Seed(1), |_, _| ()).timeline.ledger().tally;
+    assert!((1..tally.reads / 4).contains(&tally.stale_reads), "{tally:?}");
+}
+
+#[test]
 fn the_documented_table_of_cures_is_what_the_program_prints() {
     let arguments = ["cures", "tests/cases/replica-cure.yaml"];
     let output = Command::new(env!("CARGO_BIN_EXE_laggard")).args(arguments).current_dir(root()).output();

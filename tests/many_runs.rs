@@ -152,6 +152,33 @@ fn systems_with_different_protocols_can_be_compared() {
 }
 
 #[test]
+fn a_table_over_systems_names_the_settings_that_a_system_lacks_and_redis_clients_find_their_primary() {
+    let workload = ["--set", "script=[]", "--set", "expect=[]", "--set", "workload={stop: 40}"];
+    let arguments =
+        ["sweep", "postgres-saved-profile", "--over", "system=postgres,mariadb,redis", "--seeds", "1..3"];
+    let table = printed(&[&arguments, &workload]);
+    let caveats: Vec<&str> = table.lines().filter(|line| line.contains("`apply`")).collect();
+    assert!(matches!(caveats[..], [only] if only.contains("redis")), "{table}");
+    for row in objects(&printed(&[&arguments, &workload, &["--format", "jsonl"]])) {
+        assert!(row["refused"] == 0 && (row["system"] == "redis" || row["stale_reads"] != 0), "{row}");
+    }
+}
+
+#[test]
+fn threads_with_presets_of_their_own_play_the_same_runs() {
+    let arguments = [
+        "sweep",
+        "tests/cases/replica-cure.yaml",
+        "--over",
+        "network.loss=30%",
+        "--format",
+        "jsonl",
+        "--seeds",
+    ];
+    assert!(printed(&[&arguments, &["1..5000"]]).starts_with(&printed(&[&arguments, &["1..300"]])));
+}
+
+#[test]
 fn a_tilde_stands_for_the_default_and_quotes_keep_a_comma() {
     let axes = ["--over", "network.latency=~,80ms", "--over", "title=\"a, b\""];
     let mut rows = objects(&printed(&[&["sweep", "quorum", "--seeds", "1..1", "--format", "jsonl"], &axes]));

@@ -270,6 +270,9 @@ fn satisfies(held: &KeyState, condition: &ReplicaCondition) -> bool {
 
 /// True if the versions have exactly these values, in any order. A set counts as its elements, a tombstone as nothing.
 fn same_values(versions: &[Arc<Version>], values: &[Value]) -> bool {
+    if matches!((versions, values), ([version], [value]) if version.value == *value) {
+        return true;
+    }
     let sorted = |values: &mut dyn Iterator<Item = &Value>| {
         let mut texts: Vec<String> = values.flat_map(Value::elements).map(ToString::to_string).collect();
         texts.sort_unstable();

@@ -98,6 +98,7 @@ impl Meters {
     fn new_bucket(&mut self, at: SimTime) -> usize {
         if self.width == 0 {
             self.width = FIRST_WIDTH;
+            self.buckets.reserve_exact(BUCKETS);
         }
         while at.0 / self.width >= BUCKETS as u64 {
             for index in 0..self.buckets.len().div_ceil(2) {

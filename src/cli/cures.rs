@@ -3,7 +3,7 @@
 use std::{fmt::Write as _, sync::Arc};
 
 use super::{
-    figure_tables::{NamedRow, paragraph, runs_text, table_text},
+    figure_tables::{NamedRow, paragraph, runs_text, table_text, workload_text},
     given::{apply_changes, load},
     output::{CliResult, ConsoleOutput},
     sweep::{NOT_IN_A_PAGE, play_all},
@@ -16,6 +16,9 @@ use crate::{
     system::IS_WEB_PAGE,
     terminal::shell::{set_options, shell_quote},
 };
+
+/// Fewer runs give no useful intervals.
+const MIN_RUNS: u64 = 16;
 
 pub(super) fn cures(args: &CuresArgs, out: &mut ConsoleOutput) -> CliResult {
     if IS_WEB_PAGE {
@@ -48,7 +51,11 @@ pub(super) fn cures(args: &CuresArgs, out: &mut ConsoleOutput) -> CliResult {
         scenario.title,
         runs_text(ranking.runs, pooled.len(), args.seeds)
     )));
+    out.print(&workload_text(&scenario));
     out.print(&format!("\n{}{}", table_text("", &named_rows(&ranking)), settings_text(&ranking, &scenario)));
+    if ranking.runs < MIN_RUNS {
+        out.print("\nWith so few runs, chance may decide the order. Try more --seeds.\n");
+    }
     Ok(0)
 }
 

@@ -9,7 +9,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::{
     check::pluralize,
-    scenario::units::group_digits,
+    scenario::{Scenario, units::group_digits},
     statistics::{FigureEstimates, FigureTable},
     sweep::SeedRange,
     system::terminal_size,
@@ -42,6 +42,17 @@ pub(super) fn output_width() -> usize {
 pub(super) fn runs_text(runs: u64, rows: usize, seeds: SeedRange) -> String {
     let runs = if runs > 1 { format!("{} runs", group_digits(runs)) } else { pluralize(runs, "run") };
     format!("{runs}{}, seeds {seeds}", if rows > 1 { " each" } else { "" })
+}
+
+/// A line about the workload, which decides the figures as much as the cluster does. Empty without one.
+pub(super) fn workload_text(scenario: &Scenario) -> String {
+    let Some(workload) = &scenario.workload else { return String::new() };
+    let [keys, clients] = [(workload.keys.len(), "key"), (scenario.clients.len(), "client")]
+        .map(|(count, what)| pluralize(count as u64, what));
+    paragraph(&format!(
+        "Workload: an operation every {} on average, {} reads, {keys}, {clients}.",
+        workload.mean_interval, workload.reads
+    ))
 }
 
 /// Lines of at most the width of the output, except for longer words.

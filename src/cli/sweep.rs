@@ -1,14 +1,17 @@
 //! `laggard sweep`, `merge` and `run --seeds`.
 
 use std::{
+    collections::BTreeSet,
     convert::Infallible,
     io::{self, IsTerminal as _},
     path::Path,
     sync::Arc,
 };
 
+use serde_yaml::{Mapping, Value as Yaml};
+
 use super::{
-    figure_tables::{NamedRow, output_width, paragraph, runs_text, table_text},
+    figure_tables::{NamedRow, output_width, paragraph, runs_text, table_text, workload_text},
     given::{apply_changes, load},
     headless::expectation_text,
     output::{CliResult, ConsoleOutput, file_error},
@@ -145,8 +148,13 @@ pub(super) fn sweep(args: &SweepArgs, out: &mut ConsoleOutput) -> CliResult {
     let scenario = apply_changes(load(&args.runs.preset, out)?, &args.runs.set)?;
     let (seeds, shard) = (args.runs.seeds, args.shard.unwrap_or(ShardIndex::WHOLE));
     let plan = SweepPlan { variants: variants(&scenario, &args.over)?, seeds, shard };
-    if args.over.iter().any(|axis| axis.path == "system") {
-        out.error("note: each system has its own defaults; the preset's `replication` counts only where the protocol is the same");
+    let caveats = dropped_settings(&scenario, &plan.variants);
+    let is_table = args.shard.is_none() && matches!(output.format, None | Some(SweepFormatArg::Table));
+    // A table that somebody saves must keep its caveats.
+    if is_table {
+        out.print(&caveats);
+    } else if !caveats.is_empty() {
+        out.error(&caveats);
     }
     if let Some(folder) = &args.out {
         let file = folder.join(ShardName::of(&plan).to_string());
@@ -169,6 +177,30 @@ pub(super) fn sweep(args: &SweepArgs, out: &mut ConsoleOutput) -> CliResult {
     }
     printer.finish(seeds, out);
     Ok(0)
+}
+
+/// A line for each system that lacks settings of the preset: it plays with its own defaults there.
+fn dropped_settings(preset: &Scenario, variants: &[SweepVariant]) -> String {
+    let settings = |scenario: &Scenario| {
+        let document: Yaml = serde_yaml::from_str(&scenario.text).unwrap_or_default();
+        let cluster = &document["cluster"];
+        let sections = cluster["replication"].as_mapping().into_iter().flat_map(Mapping::values);
+        let maps = sections.chain([cluster]).filter_map(Yaml::as_mapping);
+        let keys = maps.flat_map(Mapping::keys).filter_map(Yaml::as_str).filter(|key| *key != "replication");
+        keys.map(|key| format!("`{key}`")).collect::<Vec<_>>()
+    };
+    let line = |variant: &SweepVariant| {
+        let (_, system) = variant.settings.0.iter().find(|(path, _)| path == "system")?;
+        let (mut dropped, kept) = (settings(preset), settings(&variant.scenario));
+        dropped.retain(|key| !kept.contains(key));
+        (!dropped.is_empty()).then(|| {
+            paragraph(&format!(
+                "Not like for like: {system} plays without the preset's {}.",
+                dropped.join(", ")
+            ))
+        })
+    };
+    variants.iter().filter_map(line).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 /// Every combination of values; the last axis changes fastest.
@@ -274,6 +306,7 @@ pub(super) fn run_seeds(
         play_all(&plan, None, |row| pooled.add(row.seed, &row.figures));
         let row = NamedRow { group: None, name: String::new(), figures: &pooled.estimates() };
         out.print(&paragraph(&format!("{title}  ({})", runs_text(pooled.runs(), 1, seeds))));
+        out.print(&workload_text(scenario));
         out.print(&format!("\n{}\n{}", table_text("", &[row]), findings_text(&pooled)));
         let open =
             [RunCount::FailedExpectations, RunCount::UnknownExpectations].map(|it| pooled.affected(it));
@@ -301,6 +334,7 @@ fn findings_text(pooled: &PooledFigures) -> String {
         (RunCount::Diverged, "Replicas differ at the end"),
         (RunCount::Refused, "An operation is refused"),
         (RunCount::TimedOut, "An operation times out"),
+        (RunCount::CutOff, "The run is too long and cut off"),
         (RunCount::UnknownExpectations, "A verdict is unknown"),
         (RunCount::FailedExpectations, "The preset's own checks fail"),
     ];

@@ -82,6 +82,8 @@ pub fn measure(scenario: &Arc<Scenario>, seed: Seed) -> (RunFigures, u64) {
         run_within(scenario, seed, (MAX_STEPS, RunDetail::Figures), |_, fact| latencies.observe(fact));
     let mut figures = latencies.finish(&report.timeline);
     figures[RunCount::FailedSteps] = report.failed_steps;
+    let is_incomplete = report.step_positions.len() < scenario.script.len() || is_cut_off(&report.timeline);
+    figures[RunCount::CutOff] = u64::from(is_incomplete);
     for finding in &report.findings {
         match finding.verdict {
             Verdict::Holds => {}

@@ -85,12 +85,22 @@ fn apply_change(preset: &mut Value, change: &str) -> Result<(), String> {
     }
 }
 
+/// The settings that PostgreSQL and MariaDB share, and no other protocol has.
+const SQL_SETTINGS: [&str; 4] = ["apply", "apply_at", "primary_after_write", "wait_for_own_write"];
+
 /// Removes the settings that the protocol of `system` does not have.
 fn remove_foreign_settings(preset: &mut Value, system: &Value) -> Option<()> {
     let protocol = find_profile(system.as_str()?)?.protocol()?;
     let cluster = preset.get_mut("cluster")?.as_mapping_mut()?;
     if cluster.get("replication").is_some_and(|replication| replication.get(protocol).is_none()) {
-        cluster.shift_remove("replication");
+        let old = cluster.shift_remove("replication")?;
+        let old = old.as_mapping().and_then(|sections| sections.values().next());
+        let kept =
+            SQL_SETTINGS.into_iter().filter_map(|key| Some((Value::from(key), old?.get(key)?.clone())));
+        if matches!(protocol, "postgres" | "mariadb") {
+            let section = (Value::from(protocol), Value::Mapping(kept.collect()));
+            cluster.insert("replication".into(), Mapping::from_iter([section]).into());
+        }
     }
     if protocol != protocol::PROTOCOLS[0] {
         cluster.shift_remove("conflicts");

@@ -76,7 +76,7 @@ pub struct ReplicaSpec {
 /// The client of a scenario that names none.
 pub(crate) const DEFAULT_CLIENT: &str = "you";
 
-/// Random clients: a Poisson stream of operations, each at a random replica.
+/// Random clients: a Poisson stream of operations, each at a random replica, or at the primary where only that may serve it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct WorkloadSpec {
     /// The mean time between two operations.

@@ -4,7 +4,8 @@
 
 use crate::{
     action::{
-        ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, RequiredResponses, SharedOperation,
+        ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, OperationKind, RequiredResponses,
+        SharedOperation,
     },
     base::{ClientId, NodeId, OperationId, SimDuration, SimTime},
     data::VersionVector,
@@ -284,6 +285,11 @@ impl Simulation {
                 // No application writes to a standby by lot.
                 request.node = self.offered(ServerPool::Primary).first().copied();
             }
+            // Nor does a client of Redis: it asks for the primary first.
+            let kind =
+                if request.action == KeyOperation::Read { OperationKind::Read } else { OperationKind::Write };
+            let asked = request.node.unwrap_or(self.clients[request.client.index()].node);
+            request.node = self.required_primary(asked, kind).or(request.node);
             self.submit(request, self.workload.submitted);
         }
         self.schedule_workload();

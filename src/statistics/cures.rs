@@ -29,7 +29,11 @@ pub enum CureEffect {
     Cures,
     FewerAnomalies,
     FewerAnomaliesMoreErrors,
+    /// The share of one kind of anomaly rises.
+    TradesAnomalies,
     FewerErrors,
+    /// More steps fail or more runs are cut off, so the gain may come from a different story.
+    ChangesTheStory,
     NoGain,
 }
 
@@ -37,8 +41,16 @@ impl CureEffect {
     fn of(before: &FigureEstimates, after: &FigureEstimates) -> Self {
         let has_fewer_anomalies = after.anomalies.is_clearly_below(before.anomalies);
         let has_fewer_errors = after.errors.is_clearly_below(before.errors);
-        if !has_fewer_anomalies && !has_fewer_errors {
+        let rises = |figure: &Figure| {
+            before.get(*figure).zip(after.get(*figure)).is_some_and(|(a, b)| a.is_clearly_below(b))
+        };
+        // A cluster that answers nothing has no anomalies.
+        if !has_fewer_anomalies && !has_fewer_errors || after.successes == 0 {
             Self::NoGain
+        } else if Figure::DEVIATIONS.iter().any(rises) {
+            Self::ChangesTheStory
+        } else if has_fewer_anomalies && Figure::ANOMALIES.iter().any(rises) {
+            Self::TradesAnomalies
         } else if before.errors.is_clearly_below(after.errors) {
             Self::FewerAnomaliesMoreErrors
         } else if after.anomalies.value == 0.0 {
@@ -57,6 +69,8 @@ impl CureEffect {
             Self::FewerAnomalies => "Fewer anomalies",
             Self::FewerAnomaliesMoreErrors => "Fewer anomalies, but more errors",
             Self::FewerErrors => "Fewer errors, but no cure for the anomalies",
+            Self::TradesAnomalies => "Less of one anomaly, more of another",
+            Self::ChangesTheStory => "Looks better, but the script no longer plays as written",
             Self::NoGain => "No clear gain",
         }
     }
@@ -145,9 +159,12 @@ fn for_clients(
     (!set.is_empty()).then(|| PresetChange { set, description: description.into() })
 }
 
-/// `Redis: min-replicas-to-write 1`; `None` if the preset names no system, or the change is none of its settings.
+/// `in redis: min-replicas-to-write 1`; `None` if the preset names no system, or the change is none of its settings.
 pub fn own_settings(scenario: &Scenario, change: &PresetChange) -> Option<String> {
     let profile = scenario.system?.profile();
+    if change.set.iter().all(|set| set.starts_with("clients.")) {
+        return Some("in your application or its driver".into());
+    }
     let settings: Vec<String> = change.set.iter().filter_map(|set| profile.own_setting(set)).collect();
     (!settings.is_empty()).then(|| format!("in {}: {}", profile.name, settings.join("; ")))
 }

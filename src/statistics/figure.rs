@@ -62,7 +62,7 @@ impl Figure {
     };
 
     /// Operations that end with an error.
-    const ERRORS: [Self; 2] = [
+    pub(super) const ERRORS: [Self; 2] = [
         figure("refused", ["", "refused"], FigureFormula::Share(RunCount::Refused, OPERATIONS)),
         figure("timed_out", ["timed", "out"], FigureFormula::Share(RunCount::TimedOut, OPERATIONS)),
     ];
@@ -77,13 +77,22 @@ impl Figure {
         figure("write_p99", ["write", "p99"], FigureFormula::Latency(OperationKind::Write, 99)),
     ];
 
-    const FAILED_STEPS: Self =
-        figure("failed_steps", ["a step", "fails"], FigureFormula::ShareOfRuns(RunCount::FailedSteps));
+    /// The run did not follow its script.
+    pub(super) const DEVIATIONS: [Self; 2] = [
+        figure("failed_steps", ["a step", "fails"], FigureFormula::ShareOfRuns(RunCount::FailedSteps)),
+        figure("cut_off", ["run is", "cut off"], FigureFormula::ShareOfRuns(RunCount::CutOff)),
+    ];
+
+    const PRIMARY_READS: Self = figure(
+        "primary_reads",
+        ["reads at", "primary"],
+        FigureFormula::Share(RunCount::PrimaryReads, &[RunCount::Reads]),
+    );
 
     /// All figures, in the order of a table.
     pub fn all() -> impl Iterator<Item = Self> {
-        let prices = Self::LATENCIES.into_iter().chain([Self::MESSAGES]);
-        Self::ANOMALIES.into_iter().chain(Self::ERRORS).chain([Self::FAILED_STEPS]).chain(prices)
+        let prices = Self::LATENCIES.into_iter().chain([Self::PRIMARY_READS, Self::MESSAGES]);
+        Self::ANOMALIES.into_iter().chain(Self::ERRORS).chain(Self::DEVIATIONS).chain(prices)
     }
 
     /// The counts behind [`Self::ANOMALIES`], and those behind the errors.

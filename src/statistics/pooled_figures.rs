@@ -49,7 +49,8 @@ pub struct AffectedRuns {
 pub struct FigureEstimates {
     /// Without the figures that have no value, such as the latency of reads where no read succeeded.
     estimates: Vec<(Figure, IntervalEstimate)>,
-    /// Of all successful operations.
+    /// The number of successful operations, and their mean latency.
+    pub(super) successes: u64,
     pub(super) mean_latency: SimDuration,
     /// The mean numbers in a run, of all kinds together.
     pub(super) anomalies: IntervalEstimate,
@@ -99,7 +100,7 @@ impl PooledFigures {
         let per_run =
             |counts: Vec<RunCount>| self.ratio(&self.sum_of(&counts), &self.runs).unwrap_or_default();
         let [anomalies, errors] = Figure::harmful_counts().map(per_run);
-        FigureEstimates { estimates, mean_latency, anomalies, errors }
+        FigureEstimates { estimates, successes: operations, mean_latency, anomalies, errors }
     }
 
     fn sum_of(&self, counts: &[RunCount]) -> BatchSums {

@@ -30,6 +30,7 @@ macro_rules! run_counts {
 run_counts! {
     Reads "reads" "Reads that were answered without an error",
     StaleReads "stale_reads" "Reads that missed an acknowledged write",
+    PrimaryReads "primary_reads" "Reads that the client sent straight to a primary",
     Writes "writes" "Writes that were acknowledged",
     LostWrites "lost_writes" "Acknowledged writes that are lost at the end",
     StrandedWrites "stranded_writes" "Acknowledged writes that the newest SQL primary lacks, and another server still has",
@@ -40,8 +41,9 @@ run_counts! {
     Diverged "diverged" "1 if replicas differ at the end, else 0",
     Messages "messages" "Messages between replicas, background traffic included",
     FailedSteps "failed_steps" "Steps of the script that were refused or waited in vain",
+    CutOff "cut_off" "1 if the run was too long and ended early, else 0",
     FailedExpectations "failed_expectations" "Claims, expectations and steps that failed",
-    UnknownExpectations "unknown_expectations" "Claims and expectations that could not be judged; at least 1 if the run was cut off",
+    UnknownExpectations "unknown_expectations" "Claims and expectations that could not be judged",
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -134,6 +136,7 @@ impl LatencyRecorder {
         let broken = SessionGuarantee::ALL.map(|guarantee| anomalies(AnomalyKind::Broken(guarantee)));
         figures[RunCount::Reads] = ledger.tally.reads;
         figures[RunCount::StaleReads] = ledger.tally.stale_reads;
+        figures[RunCount::PrimaryReads] = ledger.tally.primary_reads;
         figures[RunCount::Writes] = ledger.tally.writes;
         figures[RunCount::LostWrites] = ledger.lost_writes(simulation);
         figures[RunCount::StrandedWrites] = ledger.stranded_writes(simulation).len() as u64;

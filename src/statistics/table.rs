@@ -59,7 +59,8 @@ impl FigureTable {
                 continue;
             }
             if figure.base().is_some() && full.iter().all(|cell| cell == "0" || cell == "-") {
-                zero.push(figure.title());
+                let is_harm = Figure::ANOMALIES.contains(&figure) || Figure::ERRORS.contains(&figure);
+                zero.extend(is_harm.then(|| figure.title()));
             } else if level >= Abridgement::EqualColumns
                 && rows.len() > 1
                 && full.iter().all(|it| *it == full[0])

@@ -22,6 +22,9 @@ const MAX_BLOCK: u64 = 64;
 /// The blocks by which a thread may be ahead of the slowest one.
 const MAX_BLOCKS_AHEAD: usize = 16;
 
+/// From this number of seeds on, each thread reads the presets for itself.
+const MIN_UNSHARED_SEEDS: u64 = 5_000;
+
 /// Seeds from the first to the last, both included.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SeedRange {
@@ -174,6 +177,22 @@ impl SweepPlan {
         (SweepRow { seed, variant, figures }, steps)
     }
 
+    /// A copy that shares no reference counts with this plan. Cores would take turns with their cache lines.
+    fn unshared(&self) -> Self {
+        let mut copy = self.clone();
+        let is_worthwhile = self.runs() / self.variants.len() as u64 >= MIN_UNSHARED_SEEDS;
+        for SweepVariant { scenario, .. } in &mut copy.variants {
+            // The commands of a journal are no part of its text.
+            if is_worthwhile
+                && !scenario.is_saved_session()
+                && let Ok(parsed) = Scenario::from_text("", scenario.text.as_bytes())
+            {
+                *scenario = Arc::new(parsed);
+            }
+        }
+        copy
+    }
+
     /// Plays the runs from number `first` on, and passes them to `consume` in their order, a few at a time. Stops at
     /// the first error of `consume`.
     pub fn play<E>(
@@ -190,22 +209,27 @@ impl SweepPlan {
         consume(&[row])?;
         let (first, size) = (first + 1, (BLOCK_STEPS / steps.max(1)).clamp(1, MAX_BLOCK));
         let blocks: Range<u64> = 0..(end - first).div_ceil(size);
-        let play_block = |block: u64| -> Vec<SweepRow> {
+        let play_block = |plan: &Self, block: u64| -> Vec<SweepRow> {
             let runs = first + block * size..end.min(first + (block + 1) * size);
-            runs.map(|number| self.play_one(number).0).collect()
+            runs.map(|number| plan.play_one(number).0).collect()
         };
         thread::scope(|scope| {
             // Threads take turns with the blocks. This thread plays those of a thread that cannot start.
             let start = |turn: usize| {
                 let (sender, receiver) = mpsc::sync_channel(MAX_BLOCKS_AHEAD);
                 let mut own = blocks.clone().skip(turn).step_by(threads.get());
-                let work = move || own.try_for_each(|block| sender.send(play_block(block)).ok());
+                let work = move || {
+                    let plan = self.unshared();
+                    own.try_for_each(|block| sender.send(play_block(&plan, block)).ok())
+                };
                 drop(thread::Builder::new().spawn_scoped(scope, work));
                 receiver
             };
             let receivers: Vec<_> = (0..threads.get()).map(start).collect();
             let mut turns = blocks.clone().zip(receivers.iter().cycle());
-            turns.try_for_each(|(block, turn)| consume(&turn.recv().unwrap_or_else(|_| play_block(block))))
+            turns.try_for_each(|(block, turn)| {
+                consume(&turn.recv().unwrap_or_else(|_| play_block(self, block)))
+            })
         })
     }
 }

@@ -251,6 +251,8 @@ impl FactJournal {
     pub(super) fn restart(&mut self, from: RunPosition) {
         self.pages.clear();
         self.newest.clear();
+        // Most runs are short, and then the page need not grow.
+        self.newest.reserve(PAGE_SIZE / 4);
         self.complete_since = from;
     }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use laggard::{
     scenario::{Scenario, builtin_presets, systems::PROFILES},
-    statistics::{cure_candidates, own_settings},
+    statistics::{CureEffect, cure_candidates, own_settings},
 };
 
 use crate::{failure, output, printed};
@@ -64,6 +64,17 @@ fn what_cures_comes_first_and_the_cheaper_cure_before_the_dearer() {
     let is_stale = |setting| lines[place(setting)].figures[0].contains('%');
     assert_eq!(order.map(is_stale), [false, false, false, true]);
     assert!(lines[place(order[2])].figures.iter().any(|figure| figure.starts_with("402ms")));
+}
+
+#[test]
+fn a_gain_that_costs_the_story_or_another_anomaly_is_no_cure() {
+    let heading_of = |preset: &str, words: &str| {
+        let text = printed(&[&["cures", preset, "--seeds", "1..32"]]);
+        let group = text.split("\n\n").find(|group| group.contains(words)).expect(words);
+        group.lines().next().unwrap_or_default().trim_end_matches(':').to_owned()
+    };
+    assert_eq!(heading_of("patroni-follows-nobody", "failsafe_mode"), CureEffect::ChangesTheStory.heading());
+    assert_eq!(heading_of("redis-failover", "writes only while"), CureEffect::TradesAnomalies.heading());
 }
 
 #[test]

@@ -442,6 +442,7 @@ impl Ledger {
         let staleness = history.staleness_of_read(found, acks, simulation);
         history.judge_atomicity(found, (acks, asked.at), at);
         self.tally.reads += 1;
+        self.tally.primary_reads += u64::from(simulation.is_primary(node));
         if let Some(staleness) = &staleness {
             self.tally.stale_reads += 1;
             let (versions, time) = self.worst_staleness;

@@ -59,6 +59,8 @@ pub struct Tally {
     pub down: u64,
     pub reads: u64,
     pub stale_reads: u64,
+    /// Reads that a client sent straight to a primary.
+    pub primary_reads: u64,
     pub writes: u64,
     /// Operations that failed and certainly did nothing.
     pub refused: u64,

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
+use super::policy::NonPrimaryWrites;
 use crate::{
+    action::{OperationKind, ReadPreference},
     base::{KeyId, NodeId, SimDuration, WriteId},
     data::{KeyState, Version},
     protocol::{
@@ -118,10 +120,21 @@ impl Simulation {
 
     /// The members that are up and believe that they are primary.
     pub fn primaries(&self) -> impl Iterator<Item = NodeId> {
-        self.node_ids().filter(|node| {
-            let is_member = || self.member_state(*node).is_some_and(|it| it.role == MemberRole::Primary);
-            self.is_up(*node) && (is_member() || self.sql_server(*node).is_some_and(SqlServer::takes_writes))
-        })
+        self.node_ids().filter(|node| self.is_primary(*node))
+    }
+
+    pub(crate) fn is_primary(&self, node: NodeId) -> bool {
+        let is_member = || self.member_state(node).is_some_and(|it| it.role == MemberRole::Primary);
+        self.is_up(node) && (is_member() || self.sql_server(node).is_some_and(SqlServer::takes_writes))
+    }
+
+    /// The primary in the eyes of this member, if other members refuse an operation of this kind.
+    pub(crate) fn required_primary(&self, node: NodeId, kind: OperationKind) -> Option<NodeId> {
+        let policy = self.settings().primary().filter(|policy| policy.regions.is_none())?;
+        let needs_primary = kind == OperationKind::Write || policy.reads_from == ReadPreference::Primary;
+        let primary =
+            if let MemberRole::Replica { of } = self.member_state(node)?.role { of } else { Some(node) };
+        primary.filter(|_| needs_primary && policy.writes_elsewhere == NonPrimaryWrites::Refuse)
     }
 
     fn term(&self, node: NodeId) -> u64 {

@@ -44,7 +44,7 @@ macro_rules! sql_section {
             /// The primary at the start. Default: the first replica.
             pub at: Option<String>,
             /// How long a replica takes from receiving a write until its readers see it: a duration or a
-            /// distribution. Default: mostly under 1ms, as measured.
+            /// distribution. Writes apply in order, so a slow one holds up those behind it. Default: mostly under 1ms, as measured.
             pub apply: Option<LatencyConfig>,
             /// By replica: its own `apply`. Default: none.
             pub apply_at: BTreeMap<String, LatencyConfig>,
