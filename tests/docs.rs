@@ -61,9 +61,11 @@ fn the_documented_preset_for_how_often_has_some_stale_reads() {
     let text = fs::read_to_string(root().join("docs/many-runs.md")).expect("the document");
     let preset = text.split("```yaml\n").nth(1).and_then(|rest| rest.split("```").next()).expect("a preset");
     let scenario = laggard::scenario::Scenario::from_text("docs", preset.as_bytes()).expect("a preset");
+    let scenario = std::sync::Arc::new(scenario);
     let tally =
-        laggard::lab::run(&scenario.into(), laggard::base::Seed(1), |_, _| ()).timeline.ledger().tally;
-    assert!((1..tally.reads / 4).contains(&tally.stale_reads), "{tally:?}");
+        |seed| laggard::lab::run(&scenario, laggard::base::Seed(seed), |_, _| ()).timeline.ledger().tally;
+    let (stale, all) = (1..=20).map(tally).fold((0, 0), |sum, it| (sum.0 + it.stale_reads, sum.1 + it.reads));
+    assert!((1..all / 10).contains(&stale), "{stale} of {all}");
 }
 
 #[test]

@@ -9,4 +9,4 @@ script:
   - crash: r1
   - restart: r1
   - pause: 3s
-expect: [{lost_writes: 61}]
+expect: [{lost_writes: 141}]

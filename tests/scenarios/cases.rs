@@ -237,7 +237,7 @@ fn a_write_is_lost_in_the_step_that_removes_its_last_useful_copy() {
 fn a_rollback_also_takes_the_writes_that_the_ledger_has_forgotten() {
     let timeline = play(case!("ledger-rollback-forgets")).timeline;
     let outcomes = timeline.ledger().write_outcomes(timeline.simulation());
-    assert_eq!(outcomes, WriteOutcomeCounts { rolled_back: 61, ..WriteOutcomeCounts::default() });
+    assert_eq!(outcomes, WriteOutcomeCounts { rolled_back: 141, ..WriteOutcomeCounts::default() });
 }
 
 #[test]

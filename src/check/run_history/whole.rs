@@ -72,7 +72,7 @@ pub enum FaultKind {
     Partition { id: PartitionId, name: Option<Arc<str>>, shape: PartitionShape },
     /// They can again; `killed` messages had died of it.
     Healed { id: PartitionId, killed: u64 },
-    /// It befell a replica; `count` as in [`EventKind::Befell`].
+    /// A fault of a replica; `count` as in `EventKind::NodeFault`.
     Node { node: NodeId, fault: NodeFault, count: u32 },
     /// A knob, a clock, a link, a client's rules, the workload.
     Turned(Arc<Command>),
