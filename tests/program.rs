@@ -25,6 +25,8 @@ mod keys;
 mod kills;
 #[path = "screen/lessons.rs"]
 mod lessons;
+#[path = "screen/many_runs.rs"]
+mod many_runs;
 #[path = "screen/mouse.rs"]
 mod mouse;
 #[path = "screen/noise.rs"]

@@ -65,14 +65,19 @@ pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
     let widest = rows.iter().map(|row| row.name.width()).chain([corner.width()]).max().unwrap_or(0);
     let least = widest.min(MIN_NAME_WIDTH);
     let room = terminal_width().map_or(usize::MAX, |width| width.saturating_sub(least));
-    let table = FigureTable::new(&rows.iter().map(|row| row.figures).collect::<Vec<_>>(), room);
-    let width = output_width().saturating_sub(table.width()).clamp(least, widest);
-    let mut text = String::new();
-    write_row(&mut text, "", &table.heading[0], width);
-    write_row(&mut text, corner, &table.heading[1], width);
+    let figures: Vec<&FigureEstimates> = rows.iter().map(|row| row.figures).collect();
+    let mut table = FigureTable::new(&figures, room);
+    let mut width = Some(output_width().saturating_sub(table.width()).clamp(least, widest));
+    if table.width() > room {
+        (table, width) = (FigureTable::new(&figures, output_width()), None);
+    }
+    let mut text = match width {
+        Some(_) => row_text("", &table.heading[0], width) + &row_text(corner, &table.heading[1], width),
+        None => row_text(corner, &table.heading[0], width) + &row_text("", &table.heading[1], width),
+    };
     for (row, figures) in rows.iter().zip(&table.rows) {
         text.extend(row.group.map(|group| format!("\n{group}:\n")));
-        write_row(&mut text, &row.name, figures, width);
+        text.push_str(&row_text(&row.name, figures, width));
     }
     let intervals = table.rows.iter().any(|row| row.contains('±')).then(|| "± is the 95 % interval.".into());
     let notes: Vec<String> = table.notes.iter().cloned().chain(table.legend()).chain(intervals).collect();
@@ -80,7 +85,13 @@ pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
 }
 
 /// The figures stand beside the first line of the name. A word that is too long pushes them to the next line.
-fn write_row(text: &mut String, name: &str, figures: &str, width: usize) {
+/// Without a `width` for names, they stand below the name.
+fn row_text(name: &str, figures: &str, width: Option<usize>) -> String {
+    let Some(width) = width else {
+        let name = if name.is_empty() { String::new() } else { paragraph(name) };
+        return format!("{name}{}\n", figures.trim_end());
+    };
+    let mut text = String::new();
     let mut lines = vec![name.to_owned()];
     if name.width() > width {
         let first = wrap(name, cells(width)).into_iter().next().unwrap_or_default();
@@ -97,4 +108,5 @@ fn write_row(text: &mut String, name: &str, figures: &str, width: usize) {
         let whole = format!("{line}{gap}{}", if index == beside { figures } else { "" });
         let _ = writeln!(text, "{}", whole.trim_end());
     }
+    text
 }

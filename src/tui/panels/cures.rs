@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// Names are cut down to this width before the figures lose detail.
+/// Names are cut down to this width before the figures lose detail, and to half of it before columns are cut off.
 const MIN_NAME_WIDTH: usize = 24;
 /// The frame, the mark of the selection, and a blank on each side.
 const MARGINS: usize = 5;
@@ -42,7 +42,7 @@ pub(super) fn draw_cures(
     let title =
         format!("Cures, over seeds 1 to {}: Enter shows one beside this run", group_digits(ranking.runs));
     let mut rows = RemainingArea(paint.frame(area, &title));
-    let names = usize::from(width).saturating_sub(table.width() + MARGINS).max(MIN_NAME_WIDTH);
+    let names = usize::from(width).saturating_sub(table.width() + MARGINS).max(MIN_NAME_WIDTH / 2);
     let line = |paint: &Painter<'_>, name: &str, figures: &str, role: ColourRole| {
         let name = paint.clip(name, names);
         let text = format!(
