@@ -15,6 +15,8 @@ pub const WARS_BATCH: usize = 200;
 
 /// The number of quantiles in a table.
 const STEPS: usize = 4_096;
+/// One random place in a table gives the delays of this many trials.
+const WINDOW: usize = 8;
 /// The slowest delays have a table of their own, so that one in a million is still told apart.
 const TAIL_SHARE: f64 = 1.0 / 256.0;
 
@@ -24,7 +26,8 @@ type BatchColumn = [f32; WARS_BATCH];
 /// A distribution of delays, as quantiles at equal steps. Clones share their memory, which spares the cache.
 #[derive(Debug, Clone)]
 pub struct DelayTable {
-    body: Arc<[f32; STEPS]>,
+    /// Shuffled, and followed by its own beginning, so that a window may start anywhere.
+    body: Arc<[f32; STEPS + WINDOW]>,
     tail: Arc<[f32; STEPS]>,
 }
 
@@ -34,20 +37,27 @@ impl DelayTable {
     pub fn new(quantile: &dyn Fn(f64) -> f64) -> Self {
         let table = |from: f64, to: f64| {
             let share = |step: usize| from + (to - from) * (step as f64 + 0.5) / STEPS as f64;
-            Arc::new(std::array::from_fn(|step| quantile(share(step)) as f32))
+            std::array::from_fn(|step| quantile(share(step)) as f32)
         };
-        Self { body: table(0.0, 1.0 - TAIL_SHARE), tail: table(1.0 - TAIL_SHARE, 1.0) }
+        let mut body: [f32; STEPS] = table(0.0, 1.0 - TAIL_SHARE);
+        let mut random = Seed(0).stream(RandomPurpose::Prediction, [u64::MAX; 2]);
+        for last in 1..STEPS {
+            body.swap(last, random.index(last + 1));
+        }
+        let body = Arc::new(std::array::from_fn(|place| body[place % STEPS]));
+        Self { body, tail: Arc::new(table(1.0 - TAIL_SHARE, 1.0)) }
     }
 
-    /// Draws from the body, five delays from each random number. Then replaces some by draws from the tail.
+    /// Copies windows of the body, five for each random number. Within a trial all delays are independent; neighbouring
+    /// trials nearly are, since the body is shuffled. Then replaces some delays by draws from the tail.
     /// `next_tail` is the place of the next such draw, and carries over from column to column.
     #[expect(clippy::cast_possible_truncation, reason = "only the low bits are wanted")]
     fn fill(&self, column: &mut BatchColumn, next_tail: &mut usize, stream: &mut RandomStream) {
         let mut random = stream.clone();
-        for delays in column.as_chunks_mut::<5>().0 {
+        for five_windows in column.as_chunks_mut::<{ 5 * WINDOW }>().0 {
             let mut bits = random.bits();
-            for delay in delays {
-                *delay = self.body[bits as usize % STEPS];
+            for window in five_windows.as_chunks_mut::<WINDOW>().0 {
+                window.copy_from_slice(&self.body[bits as usize % STEPS..][..WINDOW]);
                 bits >>= STEPS.ilog2();
             }
         }
@@ -233,4 +243,27 @@ fn lesser(one: f32, other: f32) -> f32 {
 
 fn greater(one: f32, other: f32) -> f32 {
     if one > other { one } else { other }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// With N = 2, a read at once is stale now and then. Its count in a batch must vary as a binomial one.
+    #[test]
+    fn trials_that_share_a_window_vary_like_independent_ones() {
+        let legs = [(); 4].map(|()| DelayTable::new(&|share| share * share * 1e7));
+        let (model, sizes) =
+            (WarsModel { replicas: 2, legs, distance: SimDuration::ZERO }, QuorumSizes { read: 1, write: 1 });
+        let fresh_share = |batch| {
+            let mut sampler = WarsSampler::new(&model, &[sizes]);
+            sampler.run_batch(Seed(1), batch);
+            sampler.histograms(sizes).visible_after.share_up_to(SimDuration::ZERO)
+        };
+        let shares: Vec<f64> = (0..1_000).map(fresh_share).collect();
+        let mean = shares.iter().sum::<f64>() / 1_000.0;
+        let variance = shares.iter().map(|share| (share - mean) * (share - mean)).sum::<f64>() / 999.0;
+        let ratio = variance / (mean * (1.0 - mean) / 200.0);
+        assert!(mean < 0.95 && (0.8..1.25).contains(&ratio), "{mean} {ratio}");
+    }
 }
