@@ -4,7 +4,8 @@
 //! `docs/architecture.md`.
 //!
 //! One deterministic simulation lies under everything: the same preset, seed and commands give the same
-//! facts, bit for bit. Only the network actor in `lab`, `terminal`, `serve` and `cli` touch the world.
+//! facts, bit for bit. Only the network actor in `lab`, `terminal`, `serve` and `cli` touch the world;
+//! `sweep` and `latencies` open files.
 
 #![cfg_attr(
     target_family = "wasm",

@@ -38,7 +38,7 @@ use super::{
     events::events_since,
     quiescence,
     saved::check_texts,
-    script::{CHECK_INTERVAL, DEFAULT_LIMIT, RunTarget, StepResult},
+    script::{CHECK_INTERVAL, RunTarget, StepResult},
 };
 use state::{RunUntil, ScriptAdvance};
 
@@ -247,9 +247,8 @@ impl Laboratory {
                 self.stop();
                 self.fast_forward_to = Some(SimTime(self.timeline.position().at.0.saturating_add(span.0)));
             }
-            Request::RunUntil(goal, key) => self.run_until(goal, key, DEFAULT_LIMIT, ClockState::Stopped),
-            Request::RunWithin(goal, limit) => self.run_until(goal, self.focus, limit, ClockState::Stopped),
-            Request::RunThrough(goal) => self.run_until(goal, self.focus, DEFAULT_LIMIT, self.chosen_clock),
+            Request::RunUntil(goal, key) => self.run_until(goal, key, ClockState::Stopped),
+            Request::RunThrough(goal) => self.run_until(goal, self.focus, self.chosen_clock),
             Request::RunTo(goal) => self.run_to(goal),
             Request::SeekAnomaly(position) => self.seek_anomaly(position),
             Request::SearchAnomaly(kind) => self.search_anomaly(kind),

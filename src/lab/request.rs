@@ -32,8 +32,6 @@ pub enum LaboratoryRequest {
     Wait(SimDuration),
     /// Plays until the condition holds, then pauses. Its description names every key but this one, which people look at.
     RunUntil(Condition, KeyId),
-    /// As [`Self::RunUntil`], with a limit.
-    RunWithin(Condition, SimDuration),
     /// As [`Self::RunUntil`], but afterwards the clock is as the user last chose it.
     RunThrough(Condition),
     /// Plays until the event comes, then stops the clock.

@@ -4,7 +4,7 @@ use std::{mem, sync::Arc};
 
 use crate::{
     action::Condition,
-    base::{KeyId, RunPosition, SimDuration, SimTime},
+    base::{KeyId, RunPosition, SimTime},
     check::{Anomaly, AnomalyKind},
     lab::{
         ANOMALY_SEARCH_LIMIT, AwaitedEvent, CannotTravel, ClockState, StatusMessage, Timeline, quiescence,
@@ -141,20 +141,14 @@ impl Laboratory {
         true
     }
 
-    pub(super) fn run_until(
-        &mut self,
-        condition: Condition,
-        key: KeyId,
-        limit: SimDuration,
-        clock_after: ClockState,
-    ) {
+    pub(super) fn run_until(&mut self, condition: Condition, key: KeyId, clock_after: ClockState) {
         let description = condition_text(&condition, key, &self.timeline.simulation().names());
         if self.timeline.meets(&condition) {
             self.notify(StatusMessage::Already(description));
         } else if let Some(why) = quiescence::why_never(&condition, &self.timeline) {
             self.notify(why);
         } else {
-            let deadline = self.timeline.position().at + limit;
+            let deadline = self.timeline.position().at + DEFAULT_LIMIT;
             let target = RunTarget::Condition { condition, deadline };
             self.run_until = Some(RunUntil { target, description, by_script: false, clock_after });
             self.set_clock(ClockState::Running);

@@ -78,6 +78,9 @@ pub(super) fn draw_cures(
             None => paint.text(rows.0, row, format!(" {}", entry.label), ColourRole::Title),
         }
     }
+    if shown.is_empty() && !list.filter.is_empty() {
+        paint.text(rows.0, 0, "  nothing matches; Ctrl-U erases", ColourRole::Dim);
+    }
     let cursor = Position::new(top.x.saturating_add(2 + cells(filter.width().min(names))), top.y);
     top.contains(cursor).then_some(cursor)
 }
