@@ -10,6 +10,7 @@ mod push_with;
 mod random;
 mod sentence;
 mod shared_list;
+mod short_list;
 mod time;
 
 pub use ids::{ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, WriteId, ZoneId};
@@ -22,4 +23,5 @@ pub(crate) use random::mix;
 pub use random::{RandomPurpose, RandomStream, Seed};
 pub(crate) use sentence::{format_sentence, sentence};
 pub(crate) use shared_list::SharedList;
+pub(crate) use short_list::ShortList;
 pub use time::{LocalTime, RunPosition, SimDuration, SimTime, describe_skew};

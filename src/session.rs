@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::{
     action::{CausalContext, ClientPolicy, SessionGuarantee, SessionMechanism},
-    base::{KeyId, WriteId},
+    base::{KeyId, ShortList, WriteId},
     data::{CausalDependencies, ConflictResolution, KeyState, Timestamp, Version, VersionVector},
 };
 
@@ -36,9 +36,9 @@ struct KeyHistory {
 #[derive(Debug, Clone, Default)]
 pub struct SessionToken {
     /// Its own acknowledged writes, but those that it wrote over.
-    written: Arc<Vec<Arc<Version>>>,
+    written: ShortList<Arc<Version>>,
     /// What its reads returned, but what later ones superseded.
-    seen: Arc<Vec<Arc<Version>>>,
+    seen: ShortList<Arc<Version>>,
 }
 
 /// The largest number of concurrent versions that a session remembers for each key; it drops the oldest.
@@ -46,19 +46,15 @@ const MAX_REMEMBERED: usize = 4_096;
 
 static EMPTY_VECTOR: VersionVector = VersionVector::EMPTY;
 
-fn remember(known: &mut Arc<Vec<Arc<Version>>>, version: &Arc<Version>, conflicts: ConflictResolution) {
+fn remember(known: &mut ShortList<Arc<Version>>, version: &Arc<Version>, conflicts: ConflictResolution) {
     // A read of many siblings mostly finds known ones, and those stand nearly in the order of their ids.
-    let same = known.binary_search_by_key(&version.id, |v| v.id).ok().map(|index| &known[index]);
-    if same.into_iter().chain(known.iter()).any(|v| conflicts.covers(v, version)) {
+    let same = || known.binary_search_by_key(&version.id, |v| v.id).ok().map(|index| &known[index]);
+    let includes_it = |known: &Arc<Version>| conflicts.covers(known, version);
+    if known.len() > 1 && same().is_some_and(includes_it) || known.iter().any(includes_it) {
         return;
     }
-    let version = version.without_dependencies();
-    let known = Arc::make_mut(known);
-    known.retain(|v| !conflicts.covers(&version, v));
-    if known.len() == MAX_REMEMBERED {
-        known.remove(0);
-    }
-    known.push(version);
+    let new = version.without_dependencies();
+    known.push_replacing(new, |old| conflicts.covers(version, old), MAX_REMEMBERED);
 }
 
 impl KeyHistory {
@@ -67,11 +63,12 @@ impl KeyHistory {
         for version in held.versions() {
             remember(&mut self.token.seen, version, conflicts);
         }
-        self.context.join(&held.history());
+        held.add_history_to(&mut self.context);
     }
 }
 
 impl Session {
+    #[inline]
     fn index_of(&self, key: KeyId) -> Result<usize, usize> {
         match self.memory.get(key.index()) {
             // The client has used every key up to this one.
@@ -86,11 +83,14 @@ impl Session {
 
     #[inline]
     fn history_mut(&mut self, key: KeyId) -> &mut KeyHistory {
-        let index = self.index_of(key).unwrap_or_else(|index| {
-            self.memory.insert(index, (key, KeyHistory::default()));
-            index
-        });
+        let index = self.index_of(key).unwrap_or_else(|index| self.add_key(key, index));
         &mut self.memory[index].1
+    }
+
+    #[cold]
+    fn add_key(&mut self, key: KeyId, index: usize) -> usize {
+        self.memory.insert(index, (key, KeyHistory::default()));
+        index
     }
 
     /// The size of a clone, in units of about fifty bytes.
@@ -104,8 +104,10 @@ impl Session {
     }
 
     /// Records the clock of the replica that sent an answer.
+    #[inline]
     pub fn observe_clock(&mut self, stamp: Timestamp) {
-        self.observed_clock = self.observed_clock.max(Some(stamp));
+        let observed = self.observed_clock.get_or_insert(stamp);
+        *observed = std::hint::select_unpredictable(stamp > *observed, stamp, *observed);
     }
 
     /// The history of its reads, which it sends with each write.

@@ -147,6 +147,8 @@ impl std::fmt::Debug for SharedOperation {
 }
 
 impl SharedOperation {
+    pub const READ: Self = Self(None);
+
     pub fn is_read(&self) -> bool {
         self.0.is_none()
     }

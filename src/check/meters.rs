@@ -96,6 +96,9 @@ impl Meters {
     #[inline]
     pub fn end_step(&mut self, at: SimTime, ledger: &Ledger) {
         let level = (in_flight(&ledger.tally), ledger.diverged() as u64);
+        if level == self.level && at.0 < self.until {
+            return;
+        }
         let here = self.bucket(at);
         here.in_flight = here.in_flight.max(level.0);
         here.diverged = here.diverged.max(level.1);
@@ -110,6 +113,7 @@ impl Meters {
         &mut self.buckets.last_mut().expect("a bucket lasts until then").bucket
     }
 
+    #[inline(never)]
     fn add_bucket(&mut self, since: u64) {
         if self.width == 0 {
             self.width = FIRST_WIDTH;
@@ -145,6 +149,7 @@ impl Meters {
         self.sent[place] = (kind, self.sent[place].1 + 1);
     }
 
+    #[inline]
     fn answered(&mut self, outcome: &OperationOutcome, at: SimTime, ledger: &Ledger) {
         let bucket = self.bucket(at);
         *if outcome.is_ok() { &mut bucket.answered } else { &mut bucket.failed } += 1;

@@ -227,6 +227,18 @@ impl KeyState {
         history
     }
 
+    /// Raises `vector` to [`Self::history`].
+    #[inline]
+    pub fn add_history_to(&self, vector: &mut VersionVector) {
+        match self {
+            Self::One(version) if !version.context.is_dated() && !vector.is_dated() => {
+                vector.join(&version.context);
+                vector.raise(version.dot.node, version.dot.counter);
+            }
+            _ => vector.join(&self.history()),
+        }
+    }
+
     /// True if `write` brings nothing new: it is held, a held version descends from it, or (under
     /// last-write-wins) a held version beats it.
     #[inline]

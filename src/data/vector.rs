@@ -56,7 +56,11 @@ struct EntryTimestamps(Vec<Timestamp>);
 
 #[derive(Clone)]
 enum VectorCounters {
-    Inline { counters: [u32; INLINE_COUNTERS], len: u8 },
+    /// The counters beyond `len` are 0.
+    Inline {
+        counters: [u32; INLINE_COUNTERS],
+        len: u8,
+    },
     Heap(Vec<u32>),
 }
 
@@ -117,6 +121,7 @@ impl VersionVector {
     }
 
     /// All counters, at least `len` of them.
+    #[inline(never)]
     fn grow_to(&mut self, len: usize) -> &mut [u32] {
         if let VectorCounters::Inline { counters, len: few } = &self.counters
             && len > INLINE_COUNTERS
@@ -147,21 +152,46 @@ impl VersionVector {
         vector
     }
 
+    #[inline]
     pub fn get(&self, node: NodeId) -> u32 {
-        self.counters().get(node.index()).copied().unwrap_or(0)
+        let counter = match &self.counters {
+            VectorCounters::Inline { counters, .. } => counters.get(node.index()),
+            VectorCounters::Heap(counters) => counters.get(node.index()),
+        };
+        counter.copied().unwrap_or(0)
     }
 
     /// Raises one entry to at least `counter`.
+    #[inline]
     pub fn raise(&mut self, node: NodeId, counter: u32) {
         if counter == 0 {
             return;
         }
-        let entry = &mut self.grow_to(node.index() + 1)[node.index()];
+        let entry = match (&mut self.counters, u8::try_from(node.index() + 1)) {
+            (VectorCounters::Inline { counters, len }, Ok(needed)) if node.index() < INLINE_COUNTERS => {
+                *len = needed.max(*len);
+                &mut counters[node.index()]
+            }
+            _ => &mut self.grow_to(node.index() + 1)[node.index()],
+        };
         *entry = (*entry).max(counter);
     }
 
     /// Raises this vector to the least one that covers both.
+    #[inline]
     pub fn join(&mut self, other: &Self) {
+        use VectorCounters::Inline;
+        match (&mut self.counters, &other.counters) {
+            (Inline { counters, len }, Inline { counters: others, len: other_len }) if !other.is_dated() => {
+                *counters = std::array::from_fn(|index| counters[index].max(others[index]));
+                *len = (*len).max(*other_len);
+            }
+            _ => self.join_any(other),
+        }
+    }
+
+    #[inline(never)]
+    fn join_any(&mut self, other: &Self) {
         if let Some(dates) = &other.dates {
             self.join_dates(other, &dates.0);
         }

@@ -91,6 +91,7 @@ impl ClientState {
     }
 
     /// The level of an operation that names none itself.
+    #[inline]
     pub(super) fn level(&self, action: &KeyOperation, settings: &ClusterSettings) -> ConsistencyLevel {
         let (own, usual) = match action {
             KeyOperation::Read => (self.read_level, settings.read_level),

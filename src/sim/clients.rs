@@ -72,14 +72,29 @@ impl Simulation {
     }
 
     /// `seed_key` identifies the operation for its random draws.
+    #[inline]
     pub(super) fn submit(&mut self, request: ClientOperation, seed_key: u64) {
-        let ClientOperation { client, key, wait, .. } = request;
         let op = self.next_op;
         self.next_op.0 = self.next_op.0.wrapping_add(1);
         let server = match self.settings.sql() {
             Some(_) => self.balance(&request),
-            None => request.node.or_else(|| Some(self.route(client))),
+            None => request.node.or_else(|| Some(self.route(request.client))),
         };
+        match server.filter(|node| self.is_coordinator_enough(&request, *node)) {
+            Some(node) => self.answer_at_once((op, seed_key), request, node),
+            None => self.open_operation((op, seed_key), request, server),
+        }
+    }
+
+    /// `server` is `None` if a balancer offers none.
+    #[inline(never)]
+    fn open_operation(
+        &mut self,
+        (op, seed_key): (OperationId, u64),
+        request: ClientOperation,
+        server: Option<NodeId>,
+    ) {
+        let ClientOperation { client, key, wait, .. } = request;
         let node = server.unwrap_or(self.clients[client.index()].node);
         let level = request
             .level
@@ -100,9 +115,6 @@ impl Simulation {
         if server.is_none() {
             return self
                 .record(EventKind::Answered { op, outcome: OperationOutcome::Sql(SqlError::NoServer) });
-        }
-        if wait.is_none() && self.answer_at_once((op, seed_key), (client, node, key), &action, block_for) {
-            return;
         }
         let state = &self.clients[client.index()];
         let open = OpenOperation {
@@ -267,6 +279,7 @@ impl Simulation {
         self.schedule_workload();
     }
 
+    #[inline]
     fn schedule_workload(&mut self) {
         let Some(spec) = &self.scenario.workload else { return };
         if let Some(at) = self.workload.next_time(spec, self.now) {
@@ -274,25 +287,29 @@ impl Simulation {
         }
     }
 
+    #[inline(never)]
     pub(super) fn submit_workload_operation(&mut self, era: u32) {
         if !self.workload.running || era != self.workload.era {
             return;
         }
         if let Some(mut request) = self.workload.next_operation(&self.scenario, &self.clients, &self.settings)
         {
-            if self.settings.sql().is_some() && request.node.is_some() && request.action != KeyOperation::Read
-            {
-                // No application writes to a standby by lot.
-                request.node = self.offered(ServerPool::Primary).first().copied();
+            if self.settings.leaderless().is_none() {
+                request.node = self.workload_node(&request);
             }
-            // Nor does a client of Redis: it asks for the primary first.
-            let kind =
-                if request.action == KeyOperation::Read { OperationKind::Read } else { OperationKind::Write };
-            let asked = request.node.unwrap_or(self.clients[request.client.index()].node);
-            request.node = self.required_primary(asked, kind).or(request.node);
             self.submit(request, self.workload.submitted);
         }
         self.schedule_workload();
+    }
+
+    /// No application writes to a standby by lot. Nor does a client of Redis: it asks for the primary first.
+    #[inline(never)]
+    fn workload_node(&self, request: &ClientOperation) -> Option<NodeId> {
+        let (mut node, kind) = (request.node, request.action.kind());
+        if self.settings.sql().is_some() && node.is_some() && kind == OperationKind::Write {
+            node = self.offered(ServerPool::Primary).first().copied();
+        }
+        self.required_primary(node.unwrap_or(self.clients[request.client.index()].node), kind).or(node)
     }
 
     /// The time at which a running workload stops by itself.

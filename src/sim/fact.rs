@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::{
     action::{Command, ConsistencyLevel, MessageFault, NodeFault, SessionGuarantee, SharedOperation},
     base::{ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, RunPosition, SimTime, WriteId},
-    data::{CausalOrder, Version},
+    data::{CausalOrder, KeyState, Version},
     protocol::{
         CoordinatorAction, Liveness, MessageKind, OperationOutcome,
         primary::{DiscardReason, ReplicationEvent},
@@ -19,6 +19,7 @@ pub struct Fact {
 }
 
 #[derive(Debug, Clone, PartialEq)]
+#[repr(u8)]
 pub enum EventKind {
     /// A client submitted an operation; `required` replicas must answer.
     Asked {
@@ -140,5 +141,35 @@ impl EventKind {
     /// True if some replica's data has changed.
     pub fn changes_data(&self) -> bool {
         matches!(self, Self::Stored { .. } | Self::Discarded { .. })
+    }
+}
+
+/// A step that is a whole read: the replica answered at once. Most steps of a busy run are such, so the ledger and the history
+/// take both facts together.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct InstantRead<'a> {
+    pub(crate) at: RunPosition,
+    pub(crate) op: OperationId,
+    pub(crate) client: ClientId,
+    pub(crate) node: NodeId,
+    pub(crate) key: KeyId,
+    pub(crate) level: ConsistencyLevel,
+    pub(crate) required: u16,
+    pub(crate) found: &'a KeyState,
+}
+
+impl<'a> InstantRead<'a> {
+    #[inline]
+    pub(crate) fn of(step: &'a [Fact]) -> Option<Self> {
+        let [Fact { at, kind: first }, Fact { kind: second, .. }] = step else { return None };
+        match (first, second) {
+            (
+                &EventKind::Asked { op, client, node, key, level, required, ref action },
+                EventKind::Answered { op: answered, outcome: OperationOutcome::Found(found) },
+            ) if op == *answered && action.is_read() => {
+                Some(Self { at: *at, op, client, node, key, level, required, found })
+            }
+            _ => None,
+        }
     }
 }

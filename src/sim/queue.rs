@@ -1,6 +1,7 @@
 //! The event queue: small keys over a slab of payloads. Events of one instant leave in the order of their arrival.
 //!
 //! ```text
+//!   fresh    the events of the last step, unsorted until the next one          their delays are still being computed
 //!   wheel    64 short sorted lists, one for each half millisecond from now     most messages
 //!   heap     what is due later, or finds its list long                         timers, bursts
 //!   pages    of 67 ms each, unsorted until they are due                        what a full heap need not sort yet
@@ -13,12 +14,13 @@ use std::{
     collections::{BTreeMap, BinaryHeap},
 };
 
-use crate::base::SimTime;
+use crate::base::{PushWith, SimTime};
 
 #[derive(Debug, Clone)]
 pub struct EventQueue<T> {
     /// The earliest of all keys.
     first: QueueKey,
+    fresh: Vec<QueueKey>,
     wheel: TimingWheel,
     /// Its first key is earlier than every page.
     heap: BinaryHeap<Reverse<QueueKey>>,
@@ -82,6 +84,11 @@ impl QueueKey {
     }
 }
 
+#[inline]
+fn earlier(one: QueueKey, other: QueueKey) -> QueueKey {
+    std::hint::select_unpredictable(one < other, one, other)
+}
+
 impl TimingWheel {
     /// Inserts a key that is newer than all others. Returns false if it does not fit.
     #[inline]
@@ -138,7 +145,7 @@ impl<T> Default for EventQueue<T> {
             TimingWheel { tick: 0, heads: [NO_KEY; TICKS], filled: 0, links: Vec::with_capacity(SLOTS) };
         let (heap, pages) = (BinaryHeap::with_capacity(SLOTS), BTreeMap::new());
         let (slab, free) = (Vec::with_capacity(SLOTS), Vec::with_capacity(SLOTS));
-        Self { first: NO_KEY, wheel, heap, pages, pushed: 0, slab, free }
+        Self { first: NO_KEY, fresh: Vec::with_capacity(SLOTS), wheel, heap, pages, pushed: 0, slab, free }
     }
 }
 
@@ -158,15 +165,14 @@ impl<T> EventQueue<T> {
     }
 
     /// Enters a key for an empty slot.
+    #[inline]
     fn reserve(&mut self, at: SimTime) -> u32 {
         let slot = self.free.pop().unwrap_or_else(|| self.add_slot());
         let low = self.pushed << SLOT_BITS | u64::from(slot);
         self.pushed += 1;
         let key = QueueKey(u128::from(at.0.min(MAX_TIME)) << 64 | u128::from(low));
-        self.first = self.first.min(key);
-        if !self.wheel.insert(key) {
-            self.push_far(key);
-        }
+        self.first = earlier(self.first, key);
+        self.fresh.push_with(|| key);
         slot
     }
 
@@ -199,10 +205,18 @@ impl<T> EventQueue<T> {
     #[inline]
     pub fn pop(&mut self) -> Option<(SimTime, T)> {
         let (key, at) = (self.first, self.next_at()?);
-        if !self.wheel.advance(key) {
+        // The key is fresh if neither the wheel nor the heap has it.
+        if !self.wheel.advance(key) && self.first_in_heap() == key {
             self.pop_far();
         }
-        self.first = self.wheel.first().min(self.first_in_heap());
+        for index in 0..self.fresh.len() {
+            let fresh = self.fresh[index];
+            if fresh != key && !self.wheel.insert(fresh) {
+                self.push_far(fresh);
+            }
+        }
+        self.fresh.clear();
+        self.first = earlier(self.wheel.first(), self.first_in_heap());
         self.free.push(key.slot());
         Some((at, self.slab[key.slot() as usize].take()?))
     }
@@ -217,7 +231,8 @@ impl<T> EventQueue<T> {
     }
 
     fn keys(&self) -> impl Iterator<Item = QueueKey> {
-        self.wheel.keys().chain(self.heap.iter().chain(self.pages.values().flatten()).map(|key| key.0))
+        let far = self.heap.iter().chain(self.pages.values().flatten()).map(|key| key.0);
+        self.wheel.keys().chain(far).chain(self.fresh.iter().copied())
     }
 
     /// Removes a payload that matches, and returns it with its time. Searches all of them.
@@ -225,6 +240,7 @@ impl<T> EventQueue<T> {
         let key = self.keys().find(|key| self.get(key.slot()).is_some_and(&wanted))?;
         self.heap = self.keys().filter(|other| *other != key).map(Reverse).collect();
         (self.wheel.heads, self.wheel.filled, self.pages) = ([NO_KEY; TICKS], 0, BTreeMap::new());
+        self.fresh.clear();
         self.first = self.first_in_heap();
         self.free.push(key.slot());
         Some((key.at(), self.slab[key.slot() as usize].take()?))

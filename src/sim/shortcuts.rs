@@ -18,8 +18,8 @@ use std::sync::Arc;
 use super::{EventKind, NetworkMessage, OperationOutcome, Simulation, message::MessageSummary};
 use crate::{
     action::{
-        AntiEntropy, CausalContext, CountedReplicas, DigestKind, KeyOperation, LeaderlessPolicy,
-        RequiredResponses, WritePropagation,
+        AntiEntropy, CausalContext, ClientOperation, ConsistencyLevel::One, DigestKind, KeyOperation,
+        LeaderlessPolicy, SharedOperation, WritePropagation,
     },
     base::{ClientId, KeyId, NodeId, OperationId},
     data::{ClockKind, KeyState, MergeOutcome, Value, Version},
@@ -37,46 +37,51 @@ impl Simulation {
         self.settings.leaderless().filter(|_| self.settings.clocks == ClockKind::Physical)
     }
 
-    /// Performs an operation for which its coordinator is enough. Returns false if it needs the general way.
+    /// True if [`Self::answer_at_once`] may perform this operation at `node`.
     #[inline]
-    pub(super) fn answer_at_once(
-        &mut self,
-        (op, cause): (OperationId, u64),
-        (client, node, key): (ClientId, NodeId, KeyId),
-        action: &KeyOperation,
-        block_for: RequiredResponses,
-    ) -> bool {
+    pub(super) fn is_coordinator_enough(&self, request: &ClientOperation, node: NodeId) -> bool {
         let Some(policy) = self.plain_policy() else { return false };
-        let is_enough = block_for == RequiredResponses { count: 1, counted: CountedReplicas::All }
-            && self.is_up(node)
-            && self.is_owner(node, key)
-            && self.clients[client.index()].policy.guarantees.is_empty();
-        let (conflicts, replica) =
-            (self.settings.conflict_resolution(key), &self.nodes[node.index()].replica);
-        match action {
-            KeyOperation::Read
-                if is_enough && policy.tombstones.is_none() && !policy.repairs_every_read() =>
-            {
-                let (found, session) = (replica.held(key).clone(), &mut self.clients[client.index()].session);
-                session.observe_clock(replica.last_timestamp());
-                session.record_read(key, &found, conflicts);
-                self.record_with(|| EventKind::Answered { op, outcome: OperationOutcome::Found(found) });
-            }
-            KeyOperation::Write { value, context, stamp: None }
-                if is_enough
-                    && conflicts.uses_timestamps()
+        let (client, key) = (&self.clients[request.client.index()], request.key);
+        let is_plain = match &request.action {
+            KeyOperation::Read => policy.tombstones.is_none() && !policy.repairs_every_read(),
+            KeyOperation::Write { value, stamp: None, .. } => {
+                self.settings.conflict_resolution(key).uses_timestamps()
                     && !value.is_tombstone()
                     && policy.hints.is_none()
                     && policy.retransmit.is_none()
                     && self.settings.propagation == WritePropagation::Direct
                     && self.waiting_operations == 0
-                    && !replica.leaderless().holds_back() =>
-            {
-                self.write_at_once((op, cause), (client, node, key), value, context);
+                    && !self.replica_at(node).leaderless().holds_back()
             }
-            _ => return false,
+            KeyOperation::Write { .. } | KeyOperation::Update(_) => false,
+        };
+        is_plain
+            && client.policy.guarantees.is_empty()
+            && request.level.unwrap_or_else(|| client.level(&request.action, &self.settings)) == One
+            && request.wait.is_none()
+            && self.is_up(node)
+            && self.is_owner(node, key)
+    }
+
+    #[inline]
+    pub(super) fn answer_at_once(
+        &mut self,
+        (op, cause): (OperationId, u64),
+        ClientOperation { client, key, action, .. }: ClientOperation,
+        node: NodeId,
+    ) {
+        let asked = |action| EventKind::Asked { op, client, node, key, level: One, required: 1, action };
+        if let KeyOperation::Write { value, context, .. } = &action {
+            self.record_with(|| asked(action.clone().into()));
+            return self.write_at_once((op, cause), (client, node, key), value, context);
         }
-        true
+        self.record_with(|| asked(SharedOperation::READ));
+        let (replica, session) =
+            (&self.nodes[node.index()].replica, &mut self.clients[client.index()].session);
+        let found = replica.held(key).clone();
+        session.observe_clock(replica.last_timestamp());
+        session.record_read(key, &found, self.settings.conflict_resolution(key));
+        self.record_with(|| EventKind::Answered { op, outcome: OperationOutcome::Found(found) });
     }
 
     #[inline(never)]

@@ -464,7 +464,8 @@ impl Simulation {
     }
 
     /// For frequent facts: each is built where it stays.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "as `push_with`")]
+    #[inline(always)]
     pub(super) fn record_with(&mut self, kind: impl FnOnce() -> EventKind) {
         let at = self.position();
         self.facts.push_with(|| Fact { at, kind: kind() });

@@ -80,10 +80,13 @@ fn change(kind: ValueKind, count: u64) -> KeyOperation {
 }
 
 /// Uniform, or by Zipf's law for a skewed workload.
+#[inline]
 fn pick_key(spec: &WorkloadSpec, stream: &mut RandomStream) -> KeyId {
-    if spec.skew == 0.0 {
-        return spec.keys[stream.index(spec.keys.len())];
-    }
+    if spec.skew == 0.0 { spec.keys[stream.index(spec.keys.len())] } else { pick_key_by_zipf(spec, stream) }
+}
+
+#[inline(never)]
+fn pick_key_by_zipf(spec: &WorkloadSpec, stream: &mut RandomStream) -> KeyId {
     let weight = |rank: usize| libm::pow(rank_as_f64(rank), -spec.skew);
     let total: f64 = (0..spec.keys.len()).map(weight).sum();
     let mut left = stream.unit() * total;

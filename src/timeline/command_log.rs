@@ -397,14 +397,14 @@ impl Timeline {
         let here = self.position();
         self.journal_end = here.step;
         self.end = self.end.max(here);
-        if self.keyframes.should_keep(&self.live) {
+        if self.keyframes.should_keep(&self.live, self.end.step) {
             self.add_keyframe();
         }
     }
 
     #[cold]
     fn add_keyframe(&mut self) {
-        self.keyframes.push(Keyframe::new(RunState::clone(&self.live), self.cursor));
+        self.keyframes.insert(Keyframe::new(RunState::clone(&self.live), self.cursor));
     }
 
     /// Performs the next step if it is due by `limit`.

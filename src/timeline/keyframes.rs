@@ -1,6 +1,6 @@
-//! Keyframes: copies of the complete state, so that a seek re-executes few steps. They thin with age: close together near
-//! the playhead, far apart long ago, and never more than a fixed number. Larger states are copied less often, so that
-//! copying stays a small part of the cost of a run.
+//! Keyframes: copies of the complete state, so that a seek re-executes few steps. They are close together near the
+//! playhead, far apart elsewhere, and never more than a fixed number. Larger states are copied less often, so that copying
+//! stays a small part of the cost of a run. Most runs never go back, so a seek adds the closer ones on its way.
 //!
 //! The journal has the newest facts of a run. After a seek to an earlier time the timeline derives the facts there again,
 //! from a keyframe and the log.
@@ -16,7 +16,7 @@ use crate::{
     base::{RunPosition, Seed, SimTime},
     check::{Ledger, Meters, run_history::Recorder},
     scenario::Scenario,
-    sim::{Fact, Simulation},
+    sim::{Fact, InstantRead, Simulation},
 };
 
 /// The complete state at one position: enough to continue the run.
@@ -41,12 +41,20 @@ impl RunState {
     #[inline]
     pub(super) fn observe_step(&mut self, facts: &[Fact]) {
         let Self { simulation, ledger, meters, recorder, is_drawable } = self;
-        for fact in facts {
-            ledger.observe(fact, simulation);
+        if let Some(read) = InstantRead::of(facts) {
+            let staleness = ledger.observe_instant_read(&read, simulation);
+            recorder.observe_instant_read(&read, staleness, simulation);
             if *is_drawable {
-                meters.observe(fact, ledger);
+                meters.observe(&facts[1], ledger);
             }
-            recorder.observe(fact, simulation, ledger);
+        } else {
+            for fact in facts {
+                ledger.observe(fact, simulation);
+                if *is_drawable {
+                    meters.observe(fact, ledger);
+                }
+                recorder.observe(fact, simulation, ledger);
+            }
         }
         ledger.end_step(facts, simulation);
         if let Some(last) = facts.last().filter(|_| *is_drawable) {
@@ -81,14 +89,14 @@ enum KeptState {
 pub(super) struct Keyframes {
     /// Sorted by step. The first is the beginning; only [`Self::prune`] drops it.
     frames: Vec<Keyframe>,
-    /// The step of the newest frame.
-    last: u64,
     /// No state before this step is weighed, for weighing costs time, too.
     next: u64,
 }
 
-/// Steps between two fresh keyframes; for a large state, half as many as it weighs.
+/// The fewest steps between two keyframes.
 pub(super) const INTERVAL: u64 = 1_024;
+/// The most steps between two new keyframes, unless the state is very large: a seek repeats them in a few milliseconds.
+const MAX_INTERVAL: u64 = 24_000;
 const MAX_FRAMES: usize = 48;
 /// All frames together weigh at most this (some 25 MB), where that leaves [`MIN_FRAMES`].
 const MAX_WEIGHT: u64 = 300_000;
@@ -130,28 +138,44 @@ impl Keyframe {
 
 impl Keyframes {
     pub(super) fn new(beginning: Keyframe) -> Self {
-        Self { last: beginning.step(), next: 0, frames: vec![beginning] }
+        Self { next: 0, frames: vec![beginning] }
     }
 
-    /// True if this state should become a keyframe.
+    /// True if this state should become a keyframe. `end` is the last step of the line.
     #[inline]
-    pub(super) fn should_keep(&mut self, state: &RunState) -> bool {
+    pub(super) fn should_keep(&mut self, state: &RunState, end: u64) -> bool {
         let step = state.simulation.position().step;
-        step >= self.next && self.is_due(step, state)
+        step >= self.next && self.is_due(state, end)
     }
 
     #[inline(never)]
-    fn is_due(&mut self, step: u64, state: &RunState) -> bool {
-        self.next = self.last + INTERVAL.max(state.weight() / 2);
+    fn is_due(&mut self, state: &RunState, end: u64) -> bool {
+        let (step, weight) = (state.simulation.position().step, state.weight());
+        let interval = if step < end { weight / 4 } else { MAX_INTERVAL.min(2 * weight).max(weight / 2) };
+        let (interval, before) = (interval.max(INTERVAL), self.index_at_step(step));
+        self.next = self.frames[before].step() + interval;
+        if let Some(after) =
+            self.frames.get(before + 1).filter(|after| after.step() < self.next.max(step) + interval / 2)
+        {
+            self.next = after.step() + INTERVAL;
+        }
         step >= self.next
     }
 
-    pub(super) fn push(&mut self, frame: Keyframe) {
-        (self.last, self.next) = (frame.step(), frame.step() + INTERVAL);
-        self.frames.push(frame);
+    /// The playhead has moved to the frame with this index.
+    pub(super) fn resume_at(&mut self, index: usize) -> &Keyframe {
+        self.next = self.frames[index].step() + INTERVAL;
+        &self.frames[index]
+    }
+
+    /// Adds a frame at the playhead.
+    pub(super) fn insert(&mut self, frame: Keyframe) {
+        let playhead = frame.step();
+        self.next = playhead + INTERVAL;
+        self.frames.insert(self.index_at_step(playhead) + 1, frame);
         while self.frames.len() > MAX_FRAMES || (self.frames.len() > MIN_FRAMES && self.weight() > MAX_WEIGHT)
         {
-            self.thin();
+            self.thin(playhead);
         }
     }
 
@@ -159,14 +183,14 @@ impl Keyframes {
         self.frames.iter().map(|frame| frame.weight).sum()
     }
 
-    /// Drops the frame that leaves the smallest gap for its age.
-    fn thin(&mut self) {
-        let newest = self.frames.last().map_or(0, Keyframe::step);
+    /// Drops the frame that leaves the smallest gap for its distance from the playhead.
+    fn thin(&mut self, playhead: u64) {
         let cost = |i: &usize| {
             let gap = self.frames[i + 1].step() - self.frames[i - 1].step();
-            let age = newest - self.frames[*i].step() + INTERVAL;
-            // Gap over age, as a fraction that orders exactly.
-            u128::from(gap) * 1_000_000_000 / u128::from(age)
+            let distance =
+                playhead.abs_diff(self.frames[*i].step()) + INTERVAL.max(4 * self.frames[*i].weight);
+            // Gap over distance, as a fraction that orders exactly. The new frame stays.
+            (self.frames[*i].step() == playhead, u128::from(gap) * 1_000_000_000 / u128::from(distance))
         };
         if let Some(least) = (1..self.frames.len() - 1).min_by_key(cost) {
             self.frames.remove(least);
@@ -202,7 +226,6 @@ impl Keyframes {
     pub(super) fn truncate_after(&mut self, step: u64) {
         let kept = self.frames.partition_point(|frame| frame.step() <= step).max(1);
         self.frames.truncate(kept);
-        self.last = self.frames.last().map_or(0, Keyframe::step);
         self.next = 0;
     }
 }
@@ -317,8 +340,8 @@ mod tests {
         for offset in 0..200_000 {
             simulation.apply(&Command::Skew { node: NodeId(0), offset }, &mut Vec::new()).unwrap();
             let state = RunState::new(simulation.clone());
-            if frames.should_keep(&state) {
-                frames.push(Keyframe::new(state, 0));
+            if frames.should_keep(&state, 0) {
+                frames.insert(Keyframe::new(state, 0));
             }
         }
         assert!(frames.frames.len() <= MAX_FRAMES);

@@ -175,7 +175,7 @@ impl Timeline {
         if self.position().step == self.end.step {
             self.anomalies_at_end = Some(self.live.ledger.anomalies().clone());
         }
-        let frame = self.keyframes.get(index);
+        let frame = self.keyframes.resume_at(index);
         *self.live = frame.restore();
         self.cursor = frame.cursor;
         self.journal_end = frame.step();

@@ -3,7 +3,7 @@
 use std::{collections::VecDeque, sync::Arc};
 
 use crate::{
-    base::{ClientId, KeyId, RunPosition, WriteId},
+    base::{ClientId, KeyId, RunPosition, ShortList, WriteId},
     check::Evidence,
     data::{ConflictResolution, Version},
 };
@@ -73,7 +73,7 @@ pub(super) struct KeySession {
     pub(super) harmless_read: Option<WriteId>,
 }
 
-pub(super) type KnownVersions = [Arc<Vec<KnownVersion>>; 2];
+pub(super) type KnownVersions = [ShortList<KnownVersion>; 2];
 
 #[derive(Debug, Clone)]
 pub(super) struct KnownVersion {
@@ -90,7 +90,10 @@ pub(super) const MAX_PAST: usize = 64;
 const MAX_KNOWN: usize = 4_096;
 
 impl ClientHistory {
-    pub(super) fn add_recent(&mut self, operation: RecentOperation) {
+    #[inline]
+    pub(super) fn on_success(&mut self, operation: Option<RecentOperation>) {
+        self.is_unserved = false;
+        let Some(operation) = operation else { return };
         if self.recent.len() == MAX_RECENT {
             self.recent.pop_front();
         }
@@ -144,26 +147,24 @@ impl ClientPast {
     /// Adds a version to this past and to the known versions of its key.
     pub(super) fn push(
         &mut self,
-        known: &mut Vec<KnownVersion>,
+        known: &mut ShortList<KnownVersion>,
         (version, since): (&Arc<Version>, RunPosition),
         conflicts: ConflictResolution,
     ) {
         let number = self.length;
-        known.retain(|old| {
+        let new = KnownVersion { version: version.without_dependencies(), number, since };
+        let entry = new.entry();
+        let replace = |old: &KnownVersion| {
             let is_replaced = conflicts.covers(version, &old.version);
             let may_be_listed = is_replaced && self.entries.front().is_some_and(|it| it.number <= old.number);
             if may_be_listed && let Ok(index) = self.entries.binary_search_by_key(&old.number, |it| it.number)
             {
                 self.entries[index].replaced_by = number;
             }
-            !is_replaced
-        });
-        if known.len() == MAX_KNOWN {
-            known.remove(0);
-        }
-        let new = KnownVersion { version: version.without_dependencies(), number, since };
-        self.entries.push_back(new.entry());
-        known.push(new);
+            is_replaced
+        };
+        known.push_replacing(new, replace, MAX_KNOWN);
+        self.entries.push_back(entry);
         self.length += 1;
     }
 }
@@ -183,8 +184,9 @@ pub(super) fn is_known(
     version: &Arc<Version>,
     conflicts: ConflictResolution,
 ) -> bool {
+    let includes_it =
+        |it: &KnownVersion| Arc::ptr_eq(&it.version, version) || conflicts.covers(&it.version, version);
     // A read mostly finds known versions, and those stand nearly in the order of their ids.
-    let same = known.binary_search_by_key(&version.id, |it| it.version.id).ok().map(|index| &known[index]);
-    same.is_some_and(|it| Arc::ptr_eq(&it.version, version))
-        || same.into_iter().chain(known).any(|it| conflicts.covers(&it.version, version))
+    let same = || known.binary_search_by_key(&version.id, |it| it.version.id).ok().map(|index| &known[index]);
+    known.len() > 1 && same().is_some_and(includes_it) || known.iter().any(includes_it)
 }

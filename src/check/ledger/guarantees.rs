@@ -81,13 +81,12 @@ impl Ledger {
                 past.prune(|entry| self.keys[entry.key.index()].is_everywhere(entry.write));
                 let session = &mut self.keys[key].sessions[index];
                 session.harmless_read = None;
-                past.push(Arc::make_mut(&mut session.known[kind as usize]), (version, at), conflicts);
+                past.push(&mut session.known[kind as usize], (version, at), conflicts);
             }
         }
     }
 
     /// Judges read your writes and monotonic reads, and adds the result of the read to its client's past.
-    #[inline]
     pub(super) fn judge_and_remember_read(
         &mut self,
         request: &OpenRequest,
@@ -95,32 +94,50 @@ impl Ledger {
         at: RunPosition,
         simulation: &Simulation,
     ) {
-        let (key, client) = (request.key.index(), &mut self.clients[request.client.index()]);
-        let history = &self.keys[key];
-        // No client knows a newer write than the key's last one.
-        let is_last = |write: &WriteId| {
-            request.known.is_none()
-                && !history.conflicts.keeps_revisions()
-                && history.writes.last().is_some_and(|last| last.id == *write)
-        };
-        let write = found.single_write().filter(is_last);
-        let session = history.session_index(request.client).ok().map(|index| &history.sessions[index]);
-        if let Some(session) = session.filter(|session| write.is_some() && session.harmless_read == write) {
-            client.checks[SessionGuarantee::MonotonicReads as usize].count += 1;
-            client.checks[SessionGuarantee::ReadYourWrites as usize].count +=
-                u64::from(!session.known[PastKind::Written as usize].is_empty());
-            return;
-        }
         let anomalies = self.anomalies.count();
         self.judge_read(request, found, at, simulation);
         self.remember(request, PastKind::Read, found.versions(), at);
-        if let Ok(index) = self.keys[key].session_index(request.client) {
-            self.keys[key].sessions[index].harmless_read =
-                write.filter(|_| self.anomalies.count() == anomalies);
+        let history = &mut self.keys[request.key.index()];
+        // No client knows a newer write than the key's last one.
+        let is_harmless = |write: &WriteId| {
+            self.anomalies.count() == anomalies
+                && request.known.is_none()
+                && !history.conflicts.keeps_revisions()
+                && history.writes.last().is_some_and(|last| last.id == *write)
+        };
+        let harmless_read = found.single_write().filter(is_harmless);
+        if let Ok(index) = history.session_index(request.client) {
+            history.sessions[index].harmless_read = harmless_read;
         }
     }
 
-    #[inline(never)]
+    /// Counts a read of the key's last write, if that is fresh and the client has read it before. Most reads are such.
+    #[inline]
+    pub(super) fn count_repeated_read(
+        &mut self,
+        request: &OpenRequest,
+        found: &KeyState,
+        at: RunPosition,
+    ) -> bool {
+        let history = &mut self.keys[request.key.index()];
+        let (Some(write), Ok(index)) = (found.single_write(), history.session_index(request.client)) else {
+            return false;
+        };
+        let session = &history.sessions[index];
+        let is_repeated = session.harmless_read == Some(write)
+            && request.known.is_none()
+            && history.fresh_digest == Some(KeyState::digest_of_write(write))
+            && history.writes.last().is_some_and(|last| last.id == write);
+        if is_repeated {
+            let checks = &mut self.clients[request.client.index()].checks;
+            checks[SessionGuarantee::MonotonicReads as usize].count += 1;
+            checks[SessionGuarantee::ReadYourWrites as usize].count +=
+                u64::from(!session.known[PastKind::Written as usize].is_empty());
+            history.atomicity.add_read(Some(0), at);
+        }
+        is_repeated
+    }
+
     fn judge_read(
         &mut self,
         request: &OpenRequest,
@@ -310,31 +327,45 @@ impl Ledger {
         at: RunPosition,
         simulation: &Simulation,
     ) {
-        let node = request.node;
         for shown in found.versions() {
-            let Some(write) =
-                self.keys[request.key.index()].record(shown.id).and_then(|record| record.request)
-            else {
-                continue;
-            };
+            let record = self.keys[request.key.index()].record(shown.id);
+            let Some(write) = record.and_then(|record| record.request) else { continue };
             for kind in PASTS {
-                let guarantee = kind.write_guarantee() as usize;
-                if !self.clients[write.client.index()].checks[guarantee].needs_evidence() {
-                    continue;
+                if self.clients[write.client.index()].checks[kind.write_guarantee() as usize].needs_evidence()
+                {
+                    self.add_order_evidence(
+                        request,
+                        shown,
+                        (write.client, kind, write.pasts),
+                        at,
+                        simulation,
+                    );
                 }
-                self.complete_pasts();
-                let lacked = self.lacked_write(node, (write.client, kind, write.pasts), simulation);
-                let Some(lacked) = lacked.filter(|_| simulation.held(node, request.key).contains(shown))
-                else {
-                    continue;
-                };
-                let names = simulation.names();
-                let (reader, node) = (names.client(request.client), names.node(node));
-                let (shown, lacked) = (names.write(shown), names.write(&lacked.version));
-                let text = format!("{reader} was shown {shown} at {node}, which does not show {lacked}");
-                self.clients[write.client.index()].checks[guarantee].evidence.push(Evidence { at, text });
             }
         }
+    }
+
+    #[inline(never)]
+    fn add_order_evidence(
+        &mut self,
+        &OpenRequest { client: reader, node, .. }: &OpenRequest,
+        shown: &Version,
+        (writer, kind, lengths): (ClientId, PastKind, [u32; 2]),
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        self.complete_pasts();
+        let lacked = self.lacked_write(node, (writer, kind, lengths), simulation);
+        let Some(lacked) = lacked.filter(|_| simulation.held(node, shown.key).contains(shown)) else {
+            return;
+        };
+        let names = simulation.names();
+        let (reader, node) = (names.client(reader), names.node(node));
+        let (shown, lacked) = (names.write(shown), names.write(&lacked.version));
+        let text = format!("{reader} was shown {shown} at {node}, which does not show {lacked}");
+        self.clients[writer.index()].checks[kind.write_guarantee() as usize]
+            .evidence
+            .push(Evidence { at, text });
     }
 
     /// The newest write in a client's past that a replica should show and does not.
@@ -405,6 +436,17 @@ impl KeyHistory {
 }
 
 impl OpenRequest {
+    /// This operation, if it has written or read one version.
+    #[inline]
+    pub(super) fn recent(
+        &self,
+        kind: PastKind,
+        write: Option<WriteId>,
+        answered: RunPosition,
+    ) -> Option<RecentOperation> {
+        Some(RecentOperation { key: self.key, write: write?, kind, asked_step: self.at.step, answered })
+    }
+
     /// An anomaly of this operation.
     pub(super) fn note(&self, at: RunPosition, detail: AnomalyDetail) -> AnomalyNote {
         AnomalyNote {

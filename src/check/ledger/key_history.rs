@@ -10,7 +10,7 @@ use super::{
 use crate::{
     base::{ClientId, KeyId, NodeId, NodeSet, PushWith, RunPosition, SimDuration, SimTime, WriteId},
     check::{LossReason, WriteOutcome, run_history::ChunkedLog},
-    data::{CausalOrder, ConflictResolution, KeyState, Version},
+    data::{CausalOrder, ConflictResolution, KeyState, Version, VersionVector},
     sim::Simulation,
 };
 
@@ -23,6 +23,8 @@ pub(super) struct KeyHistory {
     pub(super) initial: Option<Arc<Version>>,
     /// In the order of their ids.
     pub(super) writes: Vec<WriteRecord>,
+    /// Covers the dots of all writes but the [`NEWEST_WRITES`].
+    pub(super) older_dots: VersionVector,
     /// Every replica reflects the writes before this index, and no new write can be made on top of them.
     first_active: usize,
     /// The number of writes that some replica has yet to reflect.
@@ -62,9 +64,23 @@ pub struct Atomicity {
     pub at: RunPosition,
 }
 
+impl Atomicity {
+    /// A read has certainly missed this number of writes; `None` if it cannot be judged.
+    #[inline]
+    pub(super) fn add_read(&mut self, missed: Option<u64>, at: RunPosition) {
+        let Some(missed) = missed else { return self.unjudged += 1 };
+        self.judged += 1;
+        if missed + 1 > self.k {
+            (self.k, self.at) = (missed + 1, at);
+        }
+    }
+}
+
 /// The times that recent writes took to reach every replica.
 pub(super) type ConsistencyTimes = ChunkedLog<SimDuration, 256>;
 
+/// A read mostly lacks none but these last writes of its key.
+pub(super) const NEWEST_WRITES: usize = 3;
 /// The limit for remembered writes that some replica lacks, and for all others.
 const MAX_WRITES: usize = 512;
 /// The limit for writes that may be forgotten; a larger one while a read may still return what they have replaced.
@@ -82,6 +98,7 @@ impl KeyHistory {
             is_crdt: simulation.settings().is_crdt(key),
             initial: held.versions().first().cloned(),
             writes: Vec::new(),
+            older_dots: VersionVector::EMPTY,
             first_active: 0,
             spreading: 0,
             forgotten: ForgottenWrites::default(),
@@ -141,6 +158,7 @@ impl KeyHistory {
         self.index_of(write).map(|index| &mut self.writes[index])
     }
 
+    #[inline]
     pub(super) fn session_index(&self, client: ClientId) -> Result<usize, usize> {
         self.sessions.binary_search_by_key(&client, |session| session.client)
     }
@@ -168,6 +186,9 @@ impl KeyHistory {
         // Another replica may have made the same revision before, and edited it again.
         let superseded = self.conflicts.keeps_revisions()
             && self.writes.iter().any(|earlier| earlier.version.descends_from(version));
+        if let Some(older) = self.writes.iter().nth_back(NEWEST_WRITES - 1) {
+            self.older_dots.raise(older.dot.node, older.dot.counter);
+        }
         self.writes.push_with(|| WriteRecord {
             id: version.id,
             dot: version.dot,

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::{
-    client_history::{PASTS, PastKind, RecentOperation},
-    state::{FinishedOperation, Ledger, OpenRequest, ReadRecord},
+    client_history::{PASTS, PastKind},
+    state::{FinishedOperation, Ledger, OpenRequest},
     write_record::{WriteRecord, WriteReply, WriteRequest, WriteStorage},
 };
 use crate::{
@@ -12,14 +12,12 @@ use crate::{
     base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimDuration, SimTime, WriteId},
     check::{
         AnomalyKind, LossReason, Staleness,
-        anomaly_note::{
-            AnomalyDetail, AnomalyNote, WriteOrigin, split_brain_evidence, unavailability_reason,
-        },
+        anomaly_note::{AnomalyDetail, AnomalyNote, split_brain_evidence, unavailability_reason},
         sides::side_index,
     },
     data::{CausalOrder, KeyState, Version},
     protocol::primary::DiscardReason,
-    sim::{DropReason, EventKind, Fact, OperationOutcome, Simulation},
+    sim::{DropReason, EventKind, Fact, InstantRead, OperationOutcome, Simulation},
 };
 
 /// The limit for remembered dropped copies of one write.
@@ -28,10 +26,27 @@ const MAX_DROPPED_COPIES: usize = 64;
 impl Ledger {
     /// Follows the facts of one step.
     pub fn observe_all(&mut self, facts: &[Fact], simulation: &Simulation) {
-        for fact in facts {
-            self.observe(fact, simulation);
+        if let Some(read) = InstantRead::of(facts) {
+            self.observe_instant_read(&read, simulation);
+        } else {
+            facts.iter().for_each(|fact| self.observe(fact, simulation));
         }
         self.end_step(facts, simulation);
+    }
+
+    /// As [`Self::observe`] for its two facts. Returns how stale the read is.
+    #[inline]
+    pub(crate) fn observe_instant_read(
+        &mut self,
+        read: &InstantRead<'_>,
+        simulation: &Simulation,
+    ) -> Option<Arc<Staleness>> {
+        let &InstantRead { op, client, node, key, found, at, .. } = read;
+        self.copy_known_versions();
+        let request = self.new_request((op, client), (node, key), &SharedOperation::READ, at, simulation);
+        let staleness = self.on_read(&request, found, at, simulation);
+        self.finish(request, (true, staleness.clone()), at);
+        staleness
     }
 
     /// Looks for the writes that this step has lost.
@@ -264,18 +279,28 @@ impl Ledger {
         at: RunPosition,
         simulation: &Simulation,
     ) {
-        let acks = self.keys[key.index()].acks;
         if action.is_read() {
             self.copy_known_versions();
             self.newest_read = Some(op);
             self.keys[key.index()].open_reads += 1;
         }
+        let request = self.new_request((op, client), (node, key), action, at, simulation);
+        self.open.insert(op, request);
+    }
+
+    #[inline]
+    fn new_request(
+        &mut self,
+        (op, client): (OperationId, ClientId),
+        (node, key): (NodeId, KeyId),
+        action: &SharedOperation,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) -> OpenRequest {
         let pasts = self.clients[client.index()].pasts.each_ref().map(|past| past.length);
-        let (side, action) = (side_index(node, &mut self.sides, simulation), action.clone());
-        self.open.insert(
-            op,
-            OpenRequest { op, client, node, key, action, at, side, acks, pasts, known: None, version: None },
-        );
+        let (side, acks) = (side_index(node, &mut self.sides, simulation), self.keys[key.index()].acks);
+        let action = action.clone();
+        OpenRequest { op, client, node, key, action, at, side, acks, pasts, known: None, version: None }
     }
 
     #[inline(never)]
@@ -353,25 +378,36 @@ impl Ledger {
             self.copy_known_versions();
         }
         let Some(request) = self.open.remove(op) else { return self.suspects.wake(None) };
-        self.suspects.wake(Some(request.key));
         let history = &mut self.keys[request.key.index()];
         history.open_reads -= usize::from(request.action.is_read());
-        if let Some(side) = request.side.and_then(|side| self.sides.get_mut(side)) {
-            side.total += 1;
-            side.answered += u64::from(outcome.is_ok());
-        }
         let mut staleness = None;
         match outcome {
             OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } => {
                 self.tally.writes += 1;
                 history.acknowledge(*write, at.at);
-                self.on_success(&request, PastKind::Written, request.version.as_ref().map(|_| *write), at);
+                let recent = request.recent(PastKind::Written, request.version.as_ref().map(|_| *write), at);
+                self.clients[request.client.index()].on_success(recent);
                 self.remember(&request, PastKind::Written, request.version.as_slice(), at);
             }
             OperationOutcome::Found(found) => staleness = self.on_read(&request, found, at, simulation),
             _ => self.on_failure(&request, outcome, at),
         }
-        let OpenRequest { client, node, key, action: act, at: asked, .. } = request;
+        self.finish(request, (outcome.is_ok(), staleness), at);
+    }
+
+    #[inline]
+    fn finish(
+        &mut self,
+        request: OpenRequest,
+        (is_ok, staleness): (bool, Option<Arc<Staleness>>),
+        at: RunPosition,
+    ) {
+        let OpenRequest { op, client, node, key, action: act, at: asked, side, .. } = request;
+        self.suspects.wake(Some(key));
+        if let Some(side) = side.and_then(|side| self.sides.get_mut(side)) {
+            side.total += 1;
+            side.answered += u64::from(is_ok);
+        }
         self.finished.push_with(|| FinishedOperation {
             op,
             client,
@@ -382,27 +418,6 @@ impl Ledger {
             answered: at.at,
             staleness,
         });
-    }
-
-    #[inline]
-    fn on_success(
-        &mut self,
-        request: &OpenRequest,
-        kind: PastKind,
-        write: Option<WriteId>,
-        answered: RunPosition,
-    ) {
-        let client = &mut self.clients[request.client.index()];
-        client.is_unserved = false;
-        if let Some(write) = write {
-            client.add_recent(RecentOperation {
-                key: request.key,
-                write,
-                kind,
-                asked_step: request.at.step,
-                answered,
-            });
-        }
     }
 
     /// Logs the first failure of a client since its last success.
@@ -421,49 +436,5 @@ impl Ledger {
             (request.action.clone(), !outcome.is_refusal() && !request.action.is_read());
         let detail = AnomalyDetail::Unavailable { asked: request.at, action, may_have_happened, why };
         self.anomalies.push(request.note(at, detail));
-    }
-
-    fn on_read(
-        &mut self,
-        request: &OpenRequest,
-        found: &KeyState,
-        at: RunPosition,
-        simulation: &Simulation,
-    ) -> Option<Arc<Staleness>> {
-        let OpenRequest { op, client, node, key, acks: (acks, last_ack), at: asked, .. } = *request;
-        let history = &mut self.keys[key.index()];
-        let staleness = history.staleness_of_read(found, acks, simulation);
-        history.judge_atomicity(found, (acks, asked.at), at);
-        self.tally.reads += 1;
-        self.tally.primary_reads += u64::from(simulation.is_primary(node));
-        if let Some(staleness) = &staleness {
-            self.tally.stale_reads += 1;
-            let (versions, time) = self.worst_staleness;
-            self.worst_staleness =
-                (versions.max(staleness.versions), time.max(asked.at.since(staleness.since)));
-            let initial = || history.initial.clone().map(|version| WriteOrigin { version, accepted: None });
-            let missed = staleness.missing.first().and_then(|write| history.record(*write));
-            let missed = missed.map(|record| (record.origin(), record.acked.map(|(_, at)| at)));
-            let missed = missed.or_else(|| Some((initial()?, None)));
-            let (found, staleness) = (found.clone(), Arc::clone(staleness));
-            self.anomalies.push(
-                request.note(at, AnomalyDetail::StaleRead { asked: asked.at, found, staleness, missed }),
-            );
-        }
-        self.judge_and_remember_read(request, found, at, simulation);
-        self.on_success(request, PastKind::Read, found.single_write(), at);
-        self.judge_order_of_read(request, found, at, simulation);
-        let age = last_ack.map(|acked| asked.at.since(acked));
-        self.last_read = Some(ReadRecord {
-            op,
-            client,
-            node,
-            key,
-            found: found.clone(),
-            staleness: staleness.clone(),
-            at,
-            age,
-        });
-        staleness
     }
 }

@@ -2,9 +2,12 @@
 
 use std::{cell::LazyCell, sync::Arc};
 
-use super::{key_history::KeyHistory, write_record::WriteRecord};
+use super::{
+    key_history::{KeyHistory, NEWEST_WRITES},
+    write_record::WriteRecord,
+};
 use crate::{
-    base::{RunPosition, SimTime},
+    base::SimTime,
     check::Staleness,
     data::{KeyState, Version},
     sim::Simulation,
@@ -12,7 +15,6 @@ use crate::{
 
 impl KeyHistory {
     /// As [`Self::staleness`]. Most reads of a key return the same state, so this remembers one that is fresh.
-    #[inline]
     pub(super) fn staleness_of_read(
         &mut self,
         held: &KeyState,
@@ -20,19 +22,8 @@ impl KeyHistory {
         simulation: &Simulation,
     ) -> Option<Arc<Staleness>> {
         if self.fresh_digest == Some(held.digest()) {
-            None
-        } else {
-            self.judge_staleness(held, acks, simulation)
+            return None;
         }
-    }
-
-    #[inline(never)]
-    fn judge_staleness(
-        &mut self,
-        held: &KeyState,
-        acks: u64,
-        simulation: &Simulation,
-    ) -> Option<Arc<Staleness>> {
         let newer = self.newer_writes(held);
         if newer.is_empty() && !held.is_empty() && self.missing_initial(held).is_none() {
             self.fresh_digest = Some(held.digest());
@@ -65,7 +56,9 @@ impl KeyHistory {
                         && !one.context.covers(record.dot)
                         && !(self.conflicts.keeps_revisions() && one.covers(&record.version))
                 };
-                self.writes.iter().filter(lacks).filter(is_newer).collect()
+                let has_older = one.context.includes(&self.older_dots);
+                let first = if has_older { self.writes.len().saturating_sub(NEWEST_WRITES) } else { 0 };
+                self.writes[first..].iter().filter(lacks).filter(is_newer).collect()
             }
             _ => self.writes.iter().filter(|record| !includes(held, record)).filter(is_newer).collect(),
         }
@@ -138,28 +131,9 @@ impl KeyHistory {
         self.is_kept(initial, simulation) || heirs.any(|heir| self.is_kept(heir, simulation))
     }
 
-    /// Notes what a read needs of k that began at `asked`, after `acks` acknowledgements.
-    #[inline]
-    pub(super) fn judge_atomicity(
-        &mut self,
-        held: &KeyState,
-        (acks, asked): (u64, SimTime),
-        at: RunPosition,
-    ) {
-        let Some(missed) = self.certainly_missed(held, acks, asked) else {
-            self.atomicity.unjudged += 1;
-            return;
-        };
-        self.atomicity.judged += 1;
-        if missed + 1 > self.atomicity.k {
-            (self.atomicity.k, self.atomicity.at) = (missed + 1, at);
-        }
-    }
-
     /// The number of remembered writes that began after the acknowledgement of the one that was read, and were acknowledged
     /// before the read began. Equal times are no order.
-    #[inline]
-    fn certainly_missed(&self, held: &KeyState, acks: u64, begun: SimTime) -> Option<u64> {
+    pub(super) fn certainly_missed(&self, held: &KeyState, acks: u64, begun: SimTime) -> Option<u64> {
         let remembers_all = self.forgotten.count == 0;
         let (later, after) = match held {
             KeyState::One(version) => match self.index_of(version.id) {
@@ -187,15 +161,13 @@ fn includes(held: &KeyState, record: &WriteRecord) -> bool {
 }
 
 /// Concurrent versions count as one step.
-fn count_steps<'a>(versions: impl Iterator<Item = &'a Arc<Version>>) -> u64 {
-    let mut step: Vec<&Version> = Vec::new();
-    let mut steps = 0;
-    for version in versions {
-        if step.is_empty() || step.iter().any(|earlier| version.context.covers(earlier.dot)) {
-            steps += 1;
-            step.clear();
+fn count_steps<'a>(versions: impl Iterator<Item = &'a Arc<Version>> + Clone) -> u64 {
+    let (mut steps, mut first_of_step) = (0, 0);
+    for (index, version) in versions.clone().enumerate() {
+        let mut step = versions.clone().take(index).skip(first_of_step);
+        if index == 0 || step.any(|earlier| version.context.covers(earlier.dot)) {
+            (steps, first_of_step) = (steps + 1, index);
         }
-        step.push(version);
     }
     steps
 }

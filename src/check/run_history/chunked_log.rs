@@ -96,7 +96,8 @@ impl<T: Clone, const CHUNK: usize> ChunkedLog<T, CHUNK> {
     }
 
     /// See [`PushWith`].
-    #[inline]
+    #[expect(clippy::inline_always, reason = "as `PushWith`")]
+    #[inline(always)]
     pub(in crate::check) fn push_with(&mut self, item: impl FnOnce() -> T) {
         if self.newest.len().is_multiple_of(CHUNK) {
             self.begin_chunk();

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use super::{Accepted, ChunkedLog, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation};
 use crate::{
-    action::Command,
+    action::{Command, SharedOperation},
     base::{NodeId, OperationId, RunPosition},
-    check::Ledger,
+    check::{Ledger, Staleness},
     data::Version,
     protocol::{CoordinatorAction, MessageKind},
-    sim::{EventKind, Fact, OperationOutcome, Simulation},
+    sim::{EventKind, Fact, InstantRead, OperationOutcome, Simulation},
 };
 
 /// Follows the facts of a run from its start and keeps its history. The default keeps all of it, and its memory grows
@@ -71,6 +71,37 @@ impl Recorder {
             EventKind::Answered { op, outcome } => self.answered(*op, outcome, fact.at, simulation, ledger),
             _ => self.observe_rare(fact, simulation),
         }
+    }
+
+    /// As [`Self::observe`] for its two facts.
+    #[inline]
+    pub(crate) fn observe_instant_read(
+        &mut self,
+        &InstantRead { at, op, client, node, key, level, required, found }: &InstantRead<'_>,
+        staleness: Option<Arc<Staleness>>,
+        simulation: &Simulation,
+    ) {
+        let (invoked, returned) = (self.point(at), self.point(at));
+        let coordinator = Some(node).filter(|_| simulation.settings().protocol.has_no_leader());
+        let answer = OperationOutcome::Found(found.clone());
+        self.history.revision += 2;
+        self.history.operations.push_with(|| RunOperation {
+            op,
+            client,
+            key,
+            act: SharedOperation::READ,
+            level,
+            required,
+            invoked,
+            returned: Some(returned),
+            answer: Some(answer),
+            contacts: Nodes::of(node),
+            coordinator,
+            asked: coordinator.map(Nodes::of).unwrap_or_default(),
+            answered: coordinator.map(Nodes::of).unwrap_or_default(),
+            accepted: None,
+            staleness,
+        });
     }
 
     #[inline(never)]
