@@ -146,6 +146,13 @@ impl std::fmt::Debug for SharedOperation {
     }
 }
 
+impl crate::base::Prefetch for SharedOperation {
+    #[inline]
+    fn prefetch(&self) {
+        self.0.prefetch();
+    }
+}
+
 impl SharedOperation {
     pub const READ: Self = Self(None);
 

@@ -115,30 +115,43 @@ impl Anomalies {
     }
 
     /// Appends an anomaly. None is ever earlier than those in the log.
+    #[inline]
     pub(super) fn push(&mut self, note: AnomalyNote) {
         if self.newest.notes.len() == CHUNK {
-            let mut next = AnomalyChunk::new(self.count + 1, Arc::clone(&self.newest.names));
-            if self.chunks.len() + 1 == MAX_CHUNKS {
-                // Takes over the memory of the oldest chunk, unless a copy of the log still has it.
-                let oldest = self.chunks.pop_front().and_then(Arc::into_inner);
-                next.notes = oldest.map(|chunk| chunk.notes).unwrap_or_default();
-                next.notes.clear();
-            }
-            next.notes.reserve_exact(CHUNK);
-            self.chunks.push_back(Arc::new(std::mem::replace(&mut self.newest, next)));
+            self.begin_chunk();
         }
-        let (kind, newest) = (note.kind(), &mut self.newest);
-        let index = newest.notes.len();
-        newest.notes.push(note);
-        if let Some(mut described) = newest.described.take() {
-            described.push(newest.describe(index));
-            newest.described = described.into();
-        }
+        let kind = note.kind();
+        self.newest.notes.push(note);
         self.count += 1;
         match self.kinds.iter_mut().find(|(known, _)| *known == kind) {
-            Some((_, anomalies)) => anomalies.count += 1,
-            None => self.kinds.push((kind, AnomalyCount { count: 1, first: newest.describe(index) })),
+            Some((_, anomalies)) if self.newest.described.get().is_none() => anomalies.count += 1,
+            _ => self.describe_last(kind),
         }
+    }
+
+    /// Counts the last note, if it is the first of its kind or the others of its chunk are described.
+    #[inline(never)]
+    fn describe_last(&mut self, kind: AnomalyKind) {
+        let last = self.newest.describe(self.newest.notes.len() - 1);
+        self.newest.described.get_mut().into_iter().for_each(|described| described.push(Arc::clone(&last)));
+        match self.kinds.iter_mut().find(|(known, _)| *known == kind) {
+            Some((_, anomalies)) => anomalies.count += 1,
+            None => self.kinds.push((kind, AnomalyCount { count: 1, first: last })),
+        }
+    }
+
+    #[inline(never)]
+    fn begin_chunk(&mut self) {
+        let mut next = AnomalyChunk::new(self.count + 1, Arc::clone(&self.newest.names));
+        if self.chunks.len() + 1 == MAX_CHUNKS {
+            // Takes over the memory of the oldest chunk, unless a copy of the log still has it.
+            let oldest = self.chunks.pop_front().and_then(Arc::into_inner);
+            next.notes = oldest.map(|chunk| chunk.notes).unwrap_or_default();
+            next.notes.iter().for_each(AnomalyNote::prefetch);
+            next.notes.clear();
+        }
+        next.notes.reserve_exact(CHUNK);
+        self.chunks.push_back(Arc::new(std::mem::replace(&mut self.newest, next)));
     }
 
     fn chunks_from(&self, first: usize) -> impl DoubleEndedIterator<Item = &AnomalyChunk> {

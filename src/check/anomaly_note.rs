@@ -6,7 +6,7 @@ use std::{borrow::Cow, sync::Arc};
 use super::{AnomalyKind, Evidence, Staleness, verdict::pluralize};
 use crate::{
     action::{KeyOperation, SessionGuarantee, SharedOperation},
-    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimTime, WriteId, sentence},
+    base::{ClientId, KeyId, NodeId, OperationId, Prefetch, RunPosition, SimTime, WriteId, sentence},
     data::{KeyState, Version},
     protocol::sql::SqlError,
     sim::{DisplayNames, OperationOutcome},
@@ -87,6 +87,13 @@ impl AnomalyNote {
             AnomalyDetail::Lost(_) => AnomalyKind::LostWrite,
             AnomalyDetail::Unavailable { .. } => AnomalyKind::Unavailable,
             AnomalyDetail::Described { kind, .. } => kind,
+        }
+    }
+
+    pub(super) fn prefetch(&self) {
+        if let AnomalyDetail::BrokenOrder { shown, lacked, .. } = &self.detail {
+            shown.prefetch();
+            lacked.version.prefetch();
         }
     }
 

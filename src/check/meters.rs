@@ -83,11 +83,14 @@ impl Bucket {
 
 impl Meters {
     /// Follows one fact; `ledger` has followed it already.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "the caller knows the kind of the fact")]
+    #[inline(always)]
     pub fn observe(&mut self, fact: &Fact, ledger: &Ledger) {
         match &fact.kind {
             EventKind::Sent { kind, .. } => self.count(*kind),
-            EventKind::Answered { outcome, .. } => self.answered(outcome, fact.at.at, ledger),
+            EventKind::Answered { outcome: OperationOutcome::Found(_), .. } => self.observe_read(ledger),
+            EventKind::Answered { outcome, .. } if outcome.is_ok() => self.bucket(fact.at.at).answered += 1,
+            EventKind::Answered { .. } => self.bucket(fact.at.at).failed += 1,
             _ => {}
         }
     }
@@ -96,9 +99,6 @@ impl Meters {
     #[inline]
     pub fn end_step(&mut self, at: SimTime, ledger: &Ledger) {
         let level = (in_flight(&ledger.tally), ledger.diverged() as u64);
-        if level == self.level && at.0 < self.until {
-            return;
-        }
         let here = self.bucket(at);
         here.in_flight = here.in_flight.max(level.0);
         here.diverged = here.diverged.max(level.1);
@@ -141,27 +141,33 @@ impl Meters {
         self.until = (since - since % width).saturating_add(width);
     }
 
+    #[inline]
     fn count(&mut self, kind: MessageKind) {
-        let place = kind as usize;
-        if self.sent.len() <= place {
-            self.sent.resize(place + 1, (kind, 0));
+        match self.sent.get_mut(kind as usize) {
+            Some(sent) => *sent = (kind, sent.1 + 1),
+            None => self.count_first(kind),
         }
-        self.sent[place] = (kind, self.sent[place].1 + 1);
     }
 
+    #[cold]
+    fn count_first(&mut self, kind: MessageKind) {
+        self.sent.resize(kind as usize, (kind, 0));
+        self.sent.push((kind, 1));
+    }
+
+    /// Counts the last read of `ledger`.
     #[inline]
-    fn answered(&mut self, outcome: &OperationOutcome, at: SimTime, ledger: &Ledger) {
-        let bucket = self.bucket(at);
-        *if outcome.is_ok() { &mut bucket.answered } else { &mut bucket.failed } += 1;
-        if let (OperationOutcome::Found(_), Some(read)) = (outcome, &ledger.last_read) {
-            let count = |reads: &mut Reads| {
-                reads.all += 1;
-                reads.stale += u64::from(read.staleness.is_some());
-            };
-            count(&mut bucket.reads);
-            if let Some(age) = read.age {
-                count(&mut self.ages[class_of(age)]);
-            }
+    pub(crate) fn observe_read(&mut self, ledger: &Ledger) {
+        let Some(read) = &ledger.last_read else { return };
+        let count = |reads: &mut Reads| {
+            reads.all += 1;
+            reads.stale += u64::from(read.staleness.is_some());
+        };
+        let bucket = self.bucket(read.at.at);
+        bucket.answered += 1;
+        count(&mut bucket.reads);
+        if let Some(age) = read.age {
+            count(&mut self.ages[class_of(age)]);
         }
     }
 

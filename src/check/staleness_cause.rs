@@ -102,7 +102,7 @@ fn trace_write(
     });
     let waits_for =
         waits_for.or_else(|| is_received.then(|| format!("{} to apply it", simulation.names().node(node))));
-    let dropped = record.into_iter().flat_map(|record| &record.dropped_copies);
+    let dropped = record.into_iter().filter_map(|record| record.dropped_copies.as_deref()).flatten();
     let dropped = dropped.filter(|(to, _, _)| *to == node && !is_received);
     Some(MissingWriteTrace {
         write,

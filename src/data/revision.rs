@@ -9,7 +9,7 @@ use super::value::Value;
 
 /// The revision of a version, then its ancestors. Empty under policies without revisions.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct RevisionPath(Option<Arc<[u64]>>);
+pub struct RevisionPath(Option<Arc<Vec<u64>>>);
 
 /// The longest path (`CouchDB` manual: `_revs_limit`).
 const MAX_REVISIONS: usize = 1_000;
@@ -18,7 +18,7 @@ impl RevisionPath {
     pub const NONE: Self = Self(None);
 
     fn revisions(&self) -> &[u64] {
-        self.0.as_deref().unwrap_or_default()
+        self.0.as_deref().map_or(&[], Vec::as_slice)
     }
 
     /// The path of `value`, written on top of this path. On top of [`Self::NONE`] it is a first revision.
@@ -30,7 +30,7 @@ impl RevisionPath {
         let add = |hash, byte| mix(hash ^ u64::from(byte));
         let revision = value.to_string().bytes().fold(mix(parent ^ (kind + 1)), add);
         let ancestors = self.revisions().iter().copied().take(MAX_REVISIONS - 1);
-        Self(Some(std::iter::once(revision).chain(ancestors).collect()))
+        Self(Some(Arc::new(std::iter::once(revision).chain(ancestors).collect())))
     }
 
     /// The number of edits from the revision of `other` to this one; `None` if `other` is not on this path.

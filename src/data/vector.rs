@@ -6,6 +6,7 @@ use std::fmt;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::base::NodeId;
+use VectorCounters::{Heap, Inline};
 
 /// The name of a write: the `counter`-th write of one key that `node` coordinated. Counter 0 names the key's
 /// initial value, which every vector covers.
@@ -37,22 +38,14 @@ impl Timestamp {
 }
 
 /// A counter for each node, dense by node index; a missing entry is 0. Trailing zeros are never stored, so
-/// equal vectors have equal representations.
+/// equal vectors have equal counters.
 ///
 /// Every version carries a vector and every merge reads one, so those of small clusters need no allocation.
 ///
 /// Where vectors are truncated, each entry also has a date, which only decides what truncation drops first:
 /// vectors with the same counters are equal.
 #[derive(Clone)]
-pub struct VersionVector {
-    counters: VectorCounters,
-    /// By node; `None` if entries have no dates.
-    dates: Option<Box<EntryTimestamps>>,
-}
-
-/// The last time at which each entry was raised. Boxed, because hardly any vector has dates.
-#[derive(Clone, Default)]
-struct EntryTimestamps(Vec<Timestamp>);
+pub struct VersionVector(VectorCounters);
 
 #[derive(Clone)]
 enum VectorCounters {
@@ -61,7 +54,15 @@ enum VectorCounters {
         counters: [u32; INLINE_COUNTERS],
         len: u8,
     },
-    Heap(Vec<u32>),
+    Heap(Box<LargeVector>),
+}
+
+/// A vector with many counters, or with dates.
+#[derive(Clone)]
+struct LargeVector {
+    counters: Vec<u32>,
+    /// By node: the last time at which the entry was raised. `None` if entries have no dates.
+    dates: Option<Vec<Timestamp>>,
 }
 
 /// Vectors with at most this many counters need no allocation.
@@ -110,38 +111,29 @@ impl fmt::Debug for VersionVector {
 }
 
 impl VersionVector {
-    pub const EMPTY: Self =
-        Self { counters: VectorCounters::Inline { counters: [0; INLINE_COUNTERS], len: 0 }, dates: None };
+    pub const EMPTY: Self = Self(Inline { counters: [0; INLINE_COUNTERS], len: 0 });
 
+    #[inline]
     fn counters(&self) -> &[u32] {
-        match &self.counters {
-            VectorCounters::Inline { counters, len } => &counters[..usize::from(*len)],
-            VectorCounters::Heap(counters) => counters,
+        match &self.0 {
+            Inline { counters, len } => &counters[..usize::from(*len)],
+            Heap(large) => &large.counters,
         }
     }
 
-    /// All counters, at least `len` of them.
+    fn dates(&self) -> Option<&[Timestamp]> {
+        if let Heap(large) = &self.0 { large.dates.as_deref() } else { None }
+    }
+
+    /// Moves the vector to the heap, with at least `len` counters.
     #[inline(never)]
-    fn grow_to(&mut self, len: usize) -> &mut [u32] {
-        if let VectorCounters::Inline { counters, len: few } = &self.counters
-            && len > INLINE_COUNTERS
-        {
-            let mut many = Vec::with_capacity(len);
-            many.extend_from_slice(&counters[..usize::from(*few)]);
-            self.counters = VectorCounters::Heap(many);
+    fn grow_to(&mut self, len: usize) -> &mut LargeVector {
+        if let Inline { .. } = self.0 {
+            self.0 = Heap(Box::new(LargeVector { counters: self.counters().to_vec(), dates: None }));
         }
-        match &mut self.counters {
-            VectorCounters::Inline { counters, len: few } => {
-                *few = (*few).max(u8::try_from(len).unwrap_or(u8::MAX));
-                &mut counters[..usize::from(*few)]
-            }
-            VectorCounters::Heap(counters) => {
-                if counters.len() < len {
-                    counters.resize(len, 0);
-                }
-                counters
-            }
-        }
+        let Heap(large) = &mut self.0 else { unreachable!("it has just moved there") };
+        large.counters.resize(len.max(large.counters.len()), 0);
+        large
     }
 
     pub fn from_entries(entries: impl IntoIterator<Item = (NodeId, u32)>) -> Self {
@@ -154,9 +146,9 @@ impl VersionVector {
 
     #[inline]
     pub fn get(&self, node: NodeId) -> u32 {
-        let counter = match &self.counters {
-            VectorCounters::Inline { counters, .. } => counters.get(node.index()),
-            VectorCounters::Heap(counters) => counters.get(node.index()),
+        let counter = match &self.0 {
+            Inline { counters, .. } => counters.get(node.index()),
+            Heap(large) => large.counters.get(node.index()),
         };
         counter.copied().unwrap_or(0)
     }
@@ -167,12 +159,12 @@ impl VersionVector {
         if counter == 0 {
             return;
         }
-        let entry = match (&mut self.counters, u8::try_from(node.index() + 1)) {
-            (VectorCounters::Inline { counters, len }, Ok(needed)) if node.index() < INLINE_COUNTERS => {
+        let entry = match (&mut self.0, u8::try_from(node.index() + 1)) {
+            (Inline { counters, len }, Ok(needed)) if node.index() < INLINE_COUNTERS => {
                 *len = needed.max(*len);
                 &mut counters[node.index()]
             }
-            _ => &mut self.grow_to(node.index() + 1)[node.index()],
+            _ => &mut self.grow_to(node.index() + 1).counters[node.index()],
         };
         *entry = (*entry).max(counter);
     }
@@ -180,9 +172,8 @@ impl VersionVector {
     /// Raises this vector to the least one that covers both.
     #[inline]
     pub fn join(&mut self, other: &Self) {
-        use VectorCounters::Inline;
-        match (&mut self.counters, &other.counters) {
-            (Inline { counters, len }, Inline { counters: others, len: other_len }) if !other.is_dated() => {
+        match (&mut self.0, &other.0) {
+            (Inline { counters, len }, Inline { counters: others, len: other_len }) => {
                 *counters = std::array::from_fn(|index| counters[index].max(others[index]));
                 *len = (*len).max(*other_len);
             }
@@ -192,11 +183,11 @@ impl VersionVector {
 
     #[inline(never)]
     fn join_any(&mut self, other: &Self) {
-        if let Some(dates) = &other.dates {
-            self.join_dates(other, &dates.0);
+        if let Some(dates) = other.dates() {
+            self.join_dates(other, dates);
         }
         let others = other.counters();
-        for (counter, other) in self.grow_to(others.len()).iter_mut().zip(others) {
+        for (counter, other) in self.grow_to(others.len()).counters.iter_mut().zip(others) {
             *counter = (*counter).max(*other);
         }
     }
@@ -215,12 +206,11 @@ impl VersionVector {
 
     /// The last time at which an entry was raised; the earliest of all times if it has no date.
     fn date(&self, node: NodeId) -> Timestamp {
-        let dates = self.dates.as_ref();
-        dates.and_then(|dates| dates.0.get(node.index())).copied().unwrap_or(UNDATED)
+        self.dates().and_then(|dates| dates.get(node.index())).copied().unwrap_or(UNDATED)
     }
 
     fn set_date(&mut self, node: NodeId, date: Timestamp) {
-        let dates = &mut self.dates.get_or_insert_default().0;
+        let dates = self.grow_to(0).dates.get_or_insert_default();
         if dates.len() <= node.index() {
             dates.resize(node.index() + 1, UNDATED);
         }
@@ -229,16 +219,18 @@ impl VersionVector {
 
     /// Gives entries dates from now on.
     pub fn keep_dates(&mut self) {
-        self.dates.get_or_insert_default();
+        self.grow_to(0).dates.get_or_insert_default();
     }
 
+    #[inline]
     pub fn is_dated(&self) -> bool {
-        self.dates.is_some()
+        self.dates().is_some()
     }
 
     /// Raises the entry of a dot, and dates it if entries have dates.
+    #[inline]
     pub fn add(&mut self, dot: Dot, date: Timestamp) {
-        if self.dates.is_some() && dot.counter >= self.get(dot.node) {
+        if self.is_dated() && dot.counter >= self.get(dot.node) {
             let date = if dot.counter > self.get(dot.node) { date } else { date.max(self.date(dot.node)) };
             self.set_date(dot.node, date);
         }
@@ -261,15 +253,9 @@ impl VersionVector {
     }
 
     fn remove_entry(&mut self, node: NodeId) {
-        let len = self.counters().len();
-        if let Some(entry) = self.grow_to(len).get_mut(node.index()) {
-            *entry = 0;
-        }
-        let kept = self.counters().iter().rposition(|counter| *counter > 0).map_or(0, |last| last + 1);
-        match &mut self.counters {
-            VectorCounters::Inline { len, .. } => *len = u8::try_from(kept).unwrap_or(*len),
-            VectorCounters::Heap(counters) => counters.truncate(kept),
-        }
+        let counters = &mut self.grow_to(node.index() + 1).counters;
+        counters[node.index()] = 0;
+        counters.truncate(counters.iter().rposition(|counter| *counter > 0).map_or(0, |last| last + 1));
         self.set_date(node, UNDATED);
     }
 

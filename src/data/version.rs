@@ -28,7 +28,7 @@ pub struct Version {
 
 /// Versions of any keys, in the order in which the client's session met them, without dependencies of their
 /// own. `None` if the client asked for no order.
-pub type CausalDependencies = Option<Arc<[Arc<Version>]>>;
+pub type CausalDependencies = Option<Arc<Vec<Arc<Version>>>>;
 
 /// The relation of one version to another, by their contexts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -14,6 +14,7 @@ use super::{DisplayNames, Simulation, message::NetworkMessage, simulation::Simul
 
 impl Simulation {
     /// The state of `key` at `node`; empty if `node` is no replica of the key.
+    #[inline]
     pub fn held(&self, node: NodeId, key: KeyId) -> &KeyState {
         self.nodes[node.index()].replica.held(key)
     }
@@ -25,7 +26,12 @@ impl Simulation {
 
     #[inline]
     pub fn is_owner(&self, node: NodeId, key: KeyId) -> bool {
-        usize::from(self.settings.copies) == self.nodes.len() || self.placement().is_owner(node, key)
+        usize::from(self.settings.copies) == self.nodes.len() || self.is_placed(node, key)
+    }
+
+    #[inline(never)]
+    fn is_placed(&self, node: NodeId, key: KeyId) -> bool {
+        self.placement().is_owner(node, key)
     }
 
     /// For each ring, all replicas in the order of preference for `key`, and whether each holds it; empty if

@@ -139,11 +139,10 @@ impl ReplicaKnowledge {
         contents: MessageContents<'_>,
         receiver: &Replica,
     ) {
-        if self.peers.len() <= from.index() {
-            self.peers.resize(from.index() + 1, None);
-        }
-        let new = || PeerKnowledge { last_heard: at, last_states: Vec::new() };
-        let peer = self.peers[from.index()].get_or_insert_with(new);
+        let peer = match self.peers.get_mut(from.index()) {
+            Some(Some(peer)) => peer,
+            _ => add_peer(&mut self.peers, from),
+        };
         peer.last_heard = at;
         let request =
             |id| self.requests.iter().rev().find(|(known, _)| *known == id).map(|(_, request)| request);
@@ -171,6 +170,12 @@ impl ReplicaKnowledge {
     pub(super) fn weight(&self) -> usize {
         2 * self.entries + self.peers.len()
     }
+}
+
+#[cold]
+fn add_peer(peers: &mut Vec<Option<PeerKnowledge>>, node: NodeId) -> &mut PeerKnowledge {
+    peers.resize(peers.len().max(node.index() + 1), None);
+    peers[node.index()].insert(PeerKnowledge { last_heard: SimTime::ZERO, last_states: Vec::new() })
 }
 
 /// The beliefs of one replica, or of all, about the others.

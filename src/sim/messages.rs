@@ -82,7 +82,20 @@ impl Simulation {
         message
     }
 
+    #[inline]
     pub(super) fn on_arrival(&mut self, message: &NetworkMessage) {
+        let has_no_obstacle =
+            !message.lost && self.partitions.active().is_empty() && self.stalled_connections.is_empty();
+        if has_no_obstacle && self.is_up(message.to) {
+            self.in_flight -= 1;
+            self.deliver(message);
+        } else {
+            self.pass_obstacles(message);
+        }
+    }
+
+    #[inline(never)]
+    fn pass_obstacles(&mut self, message: &NetworkMessage) {
         if !self.stalled_connections.is_empty()
             && let Some(patience) = self.settings.protocol.connection_timeout()
             && let Some(next) =

@@ -24,12 +24,14 @@ pub struct EventQueue<T> {
     wheel: TimingWheel,
     /// Its first key is earlier than every page.
     heap: BinaryHeap<Reverse<QueueKey>>,
-    pages: BTreeMap<u64, Vec<Reverse<QueueKey>>>,
+    pages: QueuePages,
     /// The number of events so far.
     pushed: u64,
     slab: Vec<Option<T>>,
     free: Vec<u32>,
 }
+
+type QueuePages = BTreeMap<u64, Vec<Reverse<QueueKey>>>;
 
 /// From the highest bits to the lowest: the time, the number of earlier events, the slot in the slab.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -185,11 +187,11 @@ impl<T> EventQueue<T> {
     }
 
     #[inline(never)]
-    fn push_far(&mut self, key: QueueKey) {
-        if self.heap.len() >= FULL_HEAP && key.page() > self.first_in_heap().page() {
-            self.pages.entry(key.page()).or_default().push(Reverse(key));
+    fn push_far(heap: &mut BinaryHeap<Reverse<QueueKey>>, pages: &mut QueuePages, key: QueueKey) {
+        if heap.len() >= FULL_HEAP && heap.peek().is_some_and(|first| key.page() > first.0.page()) {
+            pages.entry(key.page()).or_default().push(Reverse(key));
         } else {
-            self.heap.push(Reverse(key));
+            heap.push(Reverse(key));
         }
     }
 
@@ -204,21 +206,34 @@ impl<T> EventQueue<T> {
 
     #[inline]
     pub fn pop(&mut self) -> Option<(SimTime, T)> {
+        let (at, slot) = self.pop_key()?;
+        Some((at, self.take_slot(slot)?))
+    }
+
+    /// The second half of [`Self::pop`]. Apart from its time, a large payload is copied once less.
+    #[inline]
+    pub(crate) fn take_slot(&mut self, slot: u32) -> Option<T> {
+        self.free.push_with(|| slot);
+        self.slab[slot as usize].take()
+    }
+
+    /// The time and the slot of the next event.
+    #[inline]
+    pub(crate) fn pop_key(&mut self) -> Option<(SimTime, u32)> {
         let (key, at) = (self.first, self.next_at()?);
         // The key is fresh if neither the wheel nor the heap has it.
         if !self.wheel.advance(key) && self.first_in_heap() == key {
             self.pop_far();
         }
-        for index in 0..self.fresh.len() {
-            let fresh = self.fresh[index];
+        // The order of insertion decides between events of one instant.
+        for &fresh in &self.fresh {
             if fresh != key && !self.wheel.insert(fresh) {
-                self.push_far(fresh);
+                Self::push_far(&mut self.heap, &mut self.pages, fresh);
             }
         }
         self.fresh.clear();
         self.first = earlier(self.wheel.first(), self.first_in_heap());
-        self.free.push(key.slot());
-        Some((at, self.slab[key.slot() as usize].take()?))
+        Some((at, key.slot()))
     }
 
     #[inline(never)]
@@ -242,8 +257,7 @@ impl<T> EventQueue<T> {
         (self.wheel.heads, self.wheel.filled, self.pages) = ([NO_KEY; TICKS], 0, BTreeMap::new());
         self.fresh.clear();
         self.first = self.first_in_heap();
-        self.free.push(key.slot());
-        Some((key.at(), self.slab[key.slot() as usize].take()?))
+        Some((key.at(), self.take_slot(key.slot())?))
     }
 
     pub(crate) fn len(&self) -> usize {

@@ -85,6 +85,7 @@ pub struct Simulation {
 
 /// A scheduled event. Private: callers see facts.
 #[derive(Debug, Clone)]
+#[repr(u64)]
 pub(super) enum ScheduledEvent {
     /// A message reaches its receiver.
     Arrival(NetworkMessage),
@@ -276,19 +277,20 @@ impl Simulation {
 
     /// Performs the next event; false if there is none.
     pub fn step(&mut self, facts: &mut Vec<Fact>) -> bool {
-        let Some((at, event)) = self.queue.pop() else { return false };
+        let Some((at, slot)) = self.queue.pop_key() else { return false };
         self.now = at;
         self.step += 1;
         mem::swap(&mut self.facts, facts);
-        match event {
+        match self.queue.take_slot(slot) {
             // By reference: a message is large, and hardly ever kept.
-            ScheduledEvent::Arrival(ref message) => self.on_arrival(message),
-            ScheduledEvent::Gossip(node) => self.gossip(node),
-            ScheduledEvent::Timer { node, life, timer } => self.on_timer(node, life, timer),
-            ScheduledEvent::Timeout(op) => self.on_timeout(op),
-            ScheduledEvent::ReadRetry(op) => self.retry_read(op),
-            ScheduledEvent::WorkloadOperation { era } => self.submit_workload_operation(era),
-            ScheduledEvent::HealthCheck => self.check_health(),
+            Some(ScheduledEvent::Arrival(ref message)) => self.on_arrival(message),
+            Some(ScheduledEvent::WorkloadOperation { era }) => self.submit_workload_operation(era),
+            Some(ScheduledEvent::Gossip(node)) => self.gossip(node),
+            Some(ScheduledEvent::Timer { node, life, timer }) => self.on_timer(node, life, timer),
+            Some(ScheduledEvent::Timeout(op)) => self.on_timeout(op),
+            Some(ScheduledEvent::ReadRetry(op)) => self.retry_read(op),
+            Some(ScheduledEvent::HealthCheck) => self.check_health(),
+            None => {}
         }
         mem::swap(&mut self.facts, facts);
         true
@@ -309,6 +311,7 @@ impl Simulation {
         self.now = self.now.max(time);
     }
 
+    #[inline(never)]
     pub(super) fn gossip(&mut self, node: NodeId) {
         let Some(settings) = self.settings.anti_entropy else {
             self.nodes[node.index()].has_gossip_timer = false;
@@ -320,6 +323,7 @@ impl Simulation {
         }
     }
 
+    #[inline(never)]
     pub(super) fn on_timer(&mut self, node: NodeId, life: u32, timer: Timer) {
         #[cfg(test)]
         if self.ignores_timer(timer) {

@@ -396,7 +396,10 @@ impl Timeline {
         self.live.observe_step(&self.journal.newest()[start..]);
         let here = self.position();
         self.journal_end = here.step;
-        self.end = self.end.max(here);
+        // No time runs backwards from one step to the next.
+        if here.step > self.end.step {
+            self.end = here;
+        }
         if self.keyframes.should_keep(&self.live, self.end.step) {
             self.add_keyframe();
         }
@@ -412,8 +415,9 @@ impl Timeline {
         if self.next_at().is_none_or(|at| at > limit) {
             return false;
         }
+        let is_command = self.next_is_command();
         let start = self.journal.page().len();
-        if self.next_is_command() {
+        if is_command {
             self.repeat_command();
         } else {
             self.live.simulation.step(self.journal.page());

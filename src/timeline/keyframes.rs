@@ -13,10 +13,10 @@
 use std::{collections::VecDeque, sync::Arc};
 
 use crate::{
-    base::{RunPosition, Seed, SimTime},
+    base::{Prefetch, RunPosition, Seed, SimTime},
     check::{Ledger, Meters, run_history::Recorder},
     scenario::Scenario,
-    sim::{Fact, InstantRead, Simulation},
+    sim::{EventKind, Fact, InstantRead, Simulation},
 };
 
 /// The complete state at one position: enough to continue the run.
@@ -40,25 +40,47 @@ impl RunState {
     /// Records the facts of one step.
     #[inline]
     pub(super) fn observe_step(&mut self, facts: &[Fact]) {
-        let Self { simulation, ledger, meters, recorder, is_drawable } = self;
         if let Some(read) = InstantRead::of(facts) {
-            let staleness = ledger.observe_instant_read(&read, simulation);
-            recorder.observe_instant_read(&read, staleness, simulation);
-            if *is_drawable {
-                meters.observe(&facts[1], ledger);
-            }
+            self.observe_instant_read(&read);
         } else {
             for fact in facts {
-                ledger.observe(fact, simulation);
-                if *is_drawable {
-                    meters.observe(fact, ledger);
+                // Each frequent kind gets a copy of `observe` with only its own cases.
+                #[expect(clippy::match_same_arms, reason = "the copies differ")]
+                match fact.kind {
+                    EventKind::Sent { .. } => self.observe(fact),
+                    EventKind::Delivered { .. } => self.observe(fact),
+                    EventKind::Stored { .. } => self.observe(fact),
+                    _ => self.observe_any(fact),
                 }
-                recorder.observe(fact, simulation, ledger);
             }
         }
-        ledger.end_step(facts, simulation);
-        if let Some(last) = facts.last().filter(|_| *is_drawable) {
-            meters.end_step(last.at.at, ledger);
+        self.ledger.end_step(facts, &self.simulation);
+        if let Some(last) = facts.last().filter(|_| self.is_drawable) {
+            self.meters.end_step(last.at.at, &self.ledger);
+        }
+    }
+
+    #[expect(clippy::inline_always, reason = "each caller knows the kind of the fact")]
+    #[inline(always)]
+    fn observe(&mut self, fact: &Fact) {
+        self.ledger.observe(fact, &self.simulation);
+        if self.is_drawable {
+            self.meters.observe(fact, &self.ledger);
+        }
+        self.recorder.observe(fact, &self.simulation, &self.ledger);
+    }
+
+    #[inline(never)]
+    fn observe_any(&mut self, fact: &Fact) {
+        self.observe(fact);
+    }
+
+    #[inline(never)]
+    fn observe_instant_read(&mut self, read: &InstantRead<'_>) {
+        let staleness = self.ledger.observe_instant_read(read, &self.simulation);
+        self.recorder.observe_instant_read(read, staleness, &self.simulation);
+        if self.is_drawable {
+            self.meters.observe_read(&self.ledger);
         }
     }
 
@@ -95,8 +117,8 @@ pub(super) struct Keyframes {
 
 /// The fewest steps between two keyframes.
 pub(super) const INTERVAL: u64 = 1_024;
-/// The most steps between two new keyframes, unless the state is very large: a seek repeats them in a few milliseconds.
-const MAX_INTERVAL: u64 = 24_000;
+/// The most steps between two new keyframes, unless the state is very large: a seek repeats them within one frame of the screen.
+pub(super) const MAX_INTERVAL: u64 = 60_000;
 const MAX_FRAMES: usize = 48;
 /// All frames together weigh at most this (some 25 MB), where that leaves [`MIN_FRAMES`].
 const MAX_WEIGHT: u64 = 300_000;
@@ -151,7 +173,7 @@ impl Keyframes {
     #[inline(never)]
     fn is_due(&mut self, state: &RunState, end: u64) -> bool {
         let (step, weight) = (state.simulation.position().step, state.weight());
-        let interval = if step < end { weight / 4 } else { MAX_INTERVAL.min(2 * weight).max(weight / 2) };
+        let interval = if step < end { weight / 4 } else { MAX_INTERVAL.min(4 * weight).max(weight / 2) };
         let (interval, before) = (interval.max(INTERVAL), self.index_at_step(step));
         self.next = self.frames[before].step() + interval;
         if let Some(after) =
@@ -239,9 +261,9 @@ pub struct FactJournal {
     complete_since: RunPosition,
 }
 
-/// Facts in a page: 64 kilobytes.
-const PAGE_SIZE: usize = 1_024;
-const MAX_PAGES: usize = 48;
+/// Facts in a page: 16 kilobytes, which fit into the processor's first cache.
+const PAGE_SIZE: usize = 256;
+const MAX_PAGES: usize = 192;
 
 impl FactJournal {
     /// The page to which the next step appends its facts.
@@ -258,6 +280,13 @@ impl FactJournal {
         self.pages.push_back(Arc::new(std::mem::take(&mut self.newest)));
         if self.pages.len() == MAX_PAGES {
             self.newest = self.pages.pop_front().and_then(Arc::into_inner).unwrap_or_default();
+            for fact in &self.newest {
+                match &fact.kind {
+                    EventKind::Asked { action, .. } => action.prefetch(),
+                    EventKind::Accepted { version, .. } => version.prefetch(),
+                    _ => {}
+                }
+            }
             self.newest.clear();
             self.complete_since = self.pages[0][0].at;
         }
@@ -278,8 +307,8 @@ impl FactJournal {
         let (old, new) =
             self.newest.split_at(self.newest.len() - self.newest.iter().rev().take_while(is_new).count());
         if old.is_empty() {
-            let pages = self.pages.iter().filter(|page| page.last().as_ref().is_some_and(is_new));
-            pages.flat_map(|page| page.iter()).filter(is_new).for_each(&mut visit);
+            let first = self.pages.partition_point(|page| !page.last().as_ref().is_some_and(is_new));
+            self.pages.range(first..).flat_map(|page| page.iter()).filter(is_new).for_each(&mut visit);
         }
         new.iter().for_each(visit);
     }
@@ -322,8 +351,7 @@ impl FactJournal {
     pub(super) fn restart(&mut self, from: RunPosition) {
         self.pages.clear();
         self.newest.clear();
-        // Most runs are short, and then the page need not grow.
-        self.newest.reserve(PAGE_SIZE / 4);
+        self.newest.reserve(PAGE_SIZE);
         self.complete_since = from;
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{
     command_log::{CannotTravel, MAX_SEEK_REPLAY, Timeline},
-    keyframes::INTERVAL,
+    keyframes::{INTERVAL, MAX_INTERVAL},
 };
 use crate::{
     base::{RunPosition, SimTime},
@@ -131,11 +131,13 @@ impl Timeline {
             return None;
         }
         let frame = self.keyframes.get(self.keyframes.index_at_time(from)).clone();
-        let start = frame.step();
+        let latest_start = frame.step() + MAX_INTERVAL;
         let Self { end, generation, .. } = *self;
         let log = self.log.clone();
         let mut replay = Self { log, end, generation, ..Self::from_keyframe(self.seed, frame) };
         let end = to.min(self.end.at);
+        while replay.position().step < latest_start.min(self.end.step) && replay.step_within(from.min(end)) {}
+        let start = replay.position().step;
         while replay.position().step < (start + steps).min(self.end.step) && replay.step_within(end) {}
         if replay.position().step < start + steps {
             replay.rest_until(end);

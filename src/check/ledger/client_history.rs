@@ -115,8 +115,14 @@ impl GuaranteeChecks {
     pub(super) fn add_violation(&mut self, evidence: impl FnOnce() -> Evidence) {
         self.violations += 1;
         if self.needs_evidence() {
-            self.evidence.push(evidence());
+            self.add_evidence(evidence);
         }
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn add_evidence(&mut self, evidence: impl FnOnce() -> Evidence) {
+        self.evidence.push(evidence());
     }
 }
 

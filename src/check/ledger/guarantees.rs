@@ -112,7 +112,8 @@ impl Ledger {
     }
 
     /// Counts a read of the key's last write, if that is fresh and the client has read it before. Most reads are such.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "as `on_read`")]
+    #[inline(always)]
     pub(super) fn count_repeated_read(
         &mut self,
         request: &OpenRequest,
@@ -257,7 +258,8 @@ impl Ledger {
 
     /// Judges monotonic writes and writes follow reads for the versions that a replica has begun to show. A write breaks each
     /// guarantee once, at the first replica that shows it too early.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "it shares its look-ups with `on_stored`")]
+    #[inline(always)]
     pub(super) fn judge_order(
         &mut self,
         (node, key, held): (NodeId, KeyId, &KeyState),
@@ -290,7 +292,7 @@ impl Ledger {
         simulation: &Simulation,
     ) {
         self.complete_pasts();
-        for kind in PASTS {
+        for kind in PASTS.into_iter().filter(|kind| lengths[*kind as usize] > 0) {
             let Some(lacked) = self.lacked_write(node, (client, kind, lengths), simulation) else { continue };
             if let Some(record) = self.keys[shown.key.index()].record_mut(shown.id) {
                 record.unbroken_pasts[kind as usize] = 0;
@@ -319,7 +321,8 @@ impl Ledger {
     }
 
     /// Adds evidence if a read has returned a write from a replica that shows it too early.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "as `on_read`")]
+    #[inline(always)]
     pub(super) fn judge_order_of_read(
         &mut self,
         request: &OpenRequest,
@@ -420,7 +423,12 @@ impl KeyHistory {
         }
     }
 
+    #[inline]
     fn lacked_at(&self, node: NodeId, entry: &PastEntry, simulation: &Simulation) -> Option<WriteOrigin> {
+        // No replica lacks anything while no write spreads.
+        if self.spreading == 0 && self.wiped.is_empty() && self.initial.is_none() {
+            return None;
+        }
         let held = || Some(simulation.held(node, self.key)).filter(|_| self.is_owner(node));
         let Some(record) = self.record(entry.write) else {
             let initial = self.missing_initial(held()?).filter(|initial| initial.id == entry.write)?;

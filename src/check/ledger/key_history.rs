@@ -8,7 +8,9 @@ use super::{
     write_record::{LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest, WriteStorage},
 };
 use crate::{
-    base::{ClientId, KeyId, NodeId, NodeSet, PushWith, RunPosition, SimDuration, SimTime, WriteId},
+    base::{
+        ClientId, KeyId, NodeId, NodeSet, Prefetch, PushWith, RunPosition, SimDuration, SimTime, WriteId,
+    },
     check::{LossReason, WriteOutcome, run_history::ChunkedLog},
     data::{CausalOrder, ConflictResolution, KeyState, Version, VersionVector},
     sim::Simulation,
@@ -28,7 +30,7 @@ pub(super) struct KeyHistory {
     /// Every replica reflects the writes before this index, and no new write can be made on top of them.
     first_active: usize,
     /// The number of writes that some replica has yet to reflect.
-    spreading: usize,
+    pub(super) spreading: usize,
     pub(super) forgotten: ForgottenWrites,
     /// The number of acknowledged writes, and the time of the last.
     pub(super) acks: (u64, Option<SimTime>),
@@ -208,7 +210,7 @@ impl KeyHistory {
             storage: WriteStorage::Nowhere,
             loss: LossStatus::Unsuspected,
             unbroken_pasts: request.map_or([0; 2], |request| request.pasts),
-            dropped_copies: Vec::new(),
+            dropped_copies: None,
         });
         self.spreading += usize::from(missing > 0);
         self.fresh_digest = None;
@@ -283,7 +285,8 @@ impl KeyHistory {
     }
 
     /// The state of a replica has changed to `held`, or has withstood a write.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "it shares its look-ups with `Ledger::on_stored`")]
+    #[inline(always)]
     pub(super) fn store(
         &mut self,
         (node, held, digest): (NodeId, &KeyState, u64),
@@ -339,7 +342,7 @@ impl KeyHistory {
         }
         let is_owner = self.is_owner(node);
         for record in &mut self.writes {
-            record.missing += usize::from(is_owner && record.missing > 0 && record.reflected(node).is_some());
+            record.missing += u16::from(is_owner && record.missing > 0 && record.reflected(node).is_some());
             record.reflected.set(node, None);
         }
         self.first_active = 0;
@@ -387,7 +390,8 @@ impl KeyHistory {
                     record.reflected.set(*node, Some(at));
                 }
             }
-            record.missing = self.owners.iter().filter(|node| record.reflected(**node).is_none()).count();
+            record.missing =
+                self.owners.iter().map(|node| u16::from(record.reflected(*node).is_none())).sum();
             if record.missing == 0 {
                 self.spreading -= 1;
                 record.finish_spreading(at, times);
@@ -422,11 +426,13 @@ impl KeyHistory {
     }
 
     /// See [`ForgottenWrites`]. A write without an acknowledgement makes no read stale, so those go first.
+    #[inline(never)]
     fn forget_beyond(&mut self, limit: usize, simulation: &Simulation) {
         // What all replicas have merged into a counter or a set is held for good.
         let nodes = simulation.node_ids().filter(|_| !self.is_crdt);
         let mut states: Vec<&KeyState> = nodes.map(|node| simulation.held(node, self.key)).collect();
         states.dedup_by_key(|state| state.digest());
+        self.writes.iter().take(limit / 2 + 1).for_each(|record| record.version.prefetch());
         let may_go = |record: &WriteRecord| {
             record.missing == 0
                 && record.reply != WriteReply::Awaited

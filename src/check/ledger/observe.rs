@@ -57,22 +57,16 @@ impl Ledger {
         }
     }
 
-    #[inline]
+    #[expect(clippy::inline_always, reason = "the caller knows the kind of the fact")]
+    #[inline(always)]
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation) {
-        match fact.kind {
+        let at = fact.at;
+        match &fact.kind {
             EventKind::Sent { .. } => self.tally.sent += 1,
             EventKind::Delivered { .. } => {
                 self.tally.delivered += 1;
                 self.wake_suspects(&fact.kind, simulation);
             }
-            _ => self.observe_change(fact, simulation),
-        }
-    }
-
-    #[inline(never)]
-    fn observe_change(&mut self, fact: &Fact, simulation: &Simulation) {
-        let at = fact.at;
-        match &fact.kind {
             EventKind::Stored { node, key, write, content, over } => {
                 self.on_stored((*node, *key, *content), (*write, *over), at, simulation);
             }
@@ -226,12 +220,14 @@ impl Ledger {
         }
         let Some((write, key)) = write.and_then(|write| Some((write, self.key_of(write)?))) else { return };
         let record = self.keys[key.index()].record_mut(write);
-        if let Some(record) = record.filter(|record| record.dropped_copies.len() < MAX_DROPPED_COPIES) {
-            record.dropped_copies.push(copy);
+        let copies = record.map(|record| Arc::make_mut(record.dropped_copies.get_or_insert_default()));
+        if let Some(copies) = copies.filter(|copies| copies.len() < MAX_DROPPED_COPIES) {
+            copies.push(copy);
         }
     }
 
-    #[inline]
+    #[expect(clippy::inline_always, reason = "it shares its look-ups with `on_stored`")]
+    #[inline(always)]
     fn on_drop(&mut self, key: KeyId, loser: WriteId, winner: (WriteId, CausalOrder), at: RunPosition) {
         if self.keys[key.index()].drop_for(loser, winner, at) {
             self.suspect(key, loser);
@@ -239,6 +235,7 @@ impl Ledger {
     }
 
     /// A replica's state of a key has this digest now.
+    #[inline(never)]
     fn on_state(
         &mut self,
         (node, key, digest): (NodeId, KeyId, u64),
@@ -248,7 +245,8 @@ impl Ledger {
         self.on_held((node, key, digest), simulation.held(node, key), at);
     }
 
-    #[inline]
+    #[expect(clippy::inline_always, reason = "it shares its look-ups with `on_stored`")]
+    #[inline(always)]
     fn on_held(&mut self, (node, key, digest): (NodeId, KeyId, u64), held: &KeyState, at: RunPosition) {
         let history = &mut self.keys[key.index()];
         let was_diverged = history.replicas_differ();
@@ -395,7 +393,8 @@ impl Ledger {
         self.finish(request, (outcome.is_ok(), staleness), at);
     }
 
-    #[inline]
+    #[expect(clippy::inline_always, reason = "as `on_read`")]
+    #[inline(always)]
     fn finish(
         &mut self,
         request: OpenRequest,
@@ -408,16 +407,10 @@ impl Ledger {
             side.total += 1;
             side.answered += u64::from(is_ok);
         }
-        self.finished.push_with(|| FinishedOperation {
-            op,
-            client,
-            node,
-            key,
-            act,
-            at: asked.at,
-            answered: at.at,
-            staleness,
-        });
+        self.finished.push_with(
+            |_| {},
+            || FinishedOperation { op, client, node, key, act, at: asked.at, answered: at.at, staleness },
+        );
     }
 
     /// Logs the first failure of a client since its last success.

@@ -24,7 +24,7 @@ pub struct WriteRecord {
     pub acked: Option<(u64, SimTime)>,
     pub(super) reflected: ReflectionTimes,
     /// The number of its replicas that have yet to reflect it. A lost disk does not raise it again from 0.
-    pub(super) missing: usize,
+    pub(super) missing: u16,
     /// When the last replica came to reflect it.
     pub consistent: Option<SimTime>,
     /// A later write was made on top of it while it was not lost.
@@ -39,9 +39,11 @@ pub struct WriteRecord {
     pub(super) loss: LossStatus,
     /// The lengths of its client's two pasts at its request; 0 once a replica has shown it without that past.
     pub(super) unbroken_pasts: [u32; 2],
-    /// Copies of it that never arrived: receiver, reason and time.
-    pub(in crate::check) dropped_copies: Vec<(NodeId, DropReason, SimTime)>,
+    pub(in crate::check) dropped_copies: Option<Arc<Vec<DroppedCopy>>>,
 }
+
+/// A copy of a write that never arrived: receiver, reason and time.
+type DroppedCopy = (NodeId, DropReason, SimTime);
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct WriteRequest {

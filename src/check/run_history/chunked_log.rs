@@ -92,22 +92,22 @@ impl<T, const CHUNK: usize> ChunkedLog<T, CHUNK> {
 impl<T: Clone, const CHUNK: usize> ChunkedLog<T, CHUNK> {
     #[inline]
     pub(in crate::check) fn push(&mut self, item: T) {
-        self.push_with(|| item);
+        self.push_with(|_| {}, || item);
     }
 
-    /// See [`PushWith`].
+    /// See [`PushWith`]. `prefetch` sees the items that are forgotten, before their drop.
     #[expect(clippy::inline_always, reason = "as `PushWith`")]
     #[inline(always)]
-    pub(in crate::check) fn push_with(&mut self, item: impl FnOnce() -> T) {
+    pub(in crate::check) fn push_with(&mut self, prefetch: impl Fn(&T), item: impl FnOnce() -> T) {
         if self.newest.len().is_multiple_of(CHUNK) {
-            self.begin_chunk();
+            self.begin_chunk(prefetch);
         }
         self.newest.push_with(item);
     }
 
     /// Takes over the memory of a forgotten chunk, unless a copy of the log still has that chunk.
     #[inline(never)]
-    fn begin_chunk(&mut self) {
+    fn begin_chunk(&mut self, prefetch: impl Fn(&T)) {
         if self.is_empty() {
             return self.newest.reserve_exact(8);
         }
@@ -117,6 +117,7 @@ impl<T: Clone, const CHUNK: usize> ChunkedLog<T, CHUNK> {
         {
             self.forgotten += oldest.len() as u64;
             self.newest = Arc::into_inner(oldest).unwrap_or_default();
+            self.newest.iter().for_each(prefetch);
             self.newest.clear();
         }
         self.newest.reserve_exact(CHUNK);
@@ -137,7 +138,7 @@ impl<T: Clone, const CHUNK: usize> ChunkedLog<T, CHUNK> {
 }
 
 /// The length up to which a list needs no memory on the heap.
-const FEW: usize = 10;
+const FEW: usize = 7;
 
 /// A list of replicas, each once; most are short.
 #[derive(Clone)]

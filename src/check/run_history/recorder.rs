@@ -50,7 +50,8 @@ impl Recorder {
 
     /// Follows one fact. `simulation` and `ledger` stand at or a little after it: the ledger still remembers the
     /// operation, and a partition that was made still stands.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "the caller knows the kind of the fact")]
+    #[inline(always)]
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation, ledger: &Ledger) {
         match &fact.kind {
             EventKind::Stored { .. } => {}
@@ -85,7 +86,7 @@ impl Recorder {
         let coordinator = Some(node).filter(|_| simulation.settings().protocol.has_no_leader());
         let answer = OperationOutcome::Found(found.clone());
         self.history.revision += 2;
-        self.history.operations.push_with(|| RunOperation {
+        self.history.operations.push_with(RunOperation::prefetch, || RunOperation {
             op,
             client,
             key,
@@ -112,7 +113,7 @@ impl Recorder {
         self.waiting += 1;
         let invoked = self.point(fact.at);
         self.history.revision += 1;
-        self.history.operations.push_with(|| RunOperation {
+        self.history.operations.push_with(RunOperation::prefetch, || RunOperation {
             op,
             client,
             key,
@@ -211,6 +212,7 @@ impl Recorder {
     }
 
     /// A replica answered who coordinates; once the client has its answer, that no longer counts.
+    #[inline(never)]
     fn heard(&mut self, op: OperationId, from: NodeId) {
         let waits = |operation: &RunOperation| operation.returned.is_none();
         if self.history.operation(op).is_some_and(waits)
@@ -242,6 +244,7 @@ impl Recorder {
         }
     }
 
+    #[inline]
     fn sent(
         &mut self,
         op: OperationId,

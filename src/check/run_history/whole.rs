@@ -7,7 +7,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use super::chunked_log::{ChunkedLog, Nodes};
 use crate::{
     action::{Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee, SharedOperation},
-    base::{ClientId, KeyId, NodeId, OperationId, PartitionId, RunPosition, WriteId},
+    base::{ClientId, KeyId, NodeId, OperationId, PartitionId, Prefetch, RunPosition, WriteId},
     check::{Anomalies, Anomaly, AnomalyKind, Staleness, history},
     data::Version,
     net::PartitionShape,
@@ -123,6 +123,11 @@ impl RunOperation {
             (_, Some(accepted)) => std::slice::from_ref(&accepted.version),
             (_, None) => &[],
         }
+    }
+
+    pub(super) fn prefetch(&self) {
+        self.act.prefetch();
+        self.versions().iter().take(1).for_each(Prefetch::prefetch);
     }
 
     pub fn write(&self) -> Option<WriteId> {

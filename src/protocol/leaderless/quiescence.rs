@@ -160,6 +160,9 @@ impl Simulation {
             };
             !message.lost && is_useful(held) && repairs(message.to)
         };
+        if !self.node_ids().any(repairs) {
+            return false;
+        }
         self.carriers(write).chain(self.held_messages()).any(brings_write)
             || self.nodes().iter().any(|node| {
                 let mut reads = node.replica.leaderless().repairing_reads(rules);

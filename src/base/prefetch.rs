@@ -1,0 +1,23 @@
+//! Drops old items quickly. Each drop of an `Arc` waits for its count, which has left the processor's cache by then. Plain
+//! reads of many counts wait together.
+
+use std::sync::Arc;
+
+pub(crate) trait Prefetch {
+    /// Reads the reference counts that a drop will change.
+    fn prefetch(&self);
+}
+
+impl<T> Prefetch for Arc<T> {
+    #[inline]
+    fn prefetch(&self) {
+        std::hint::black_box(Self::strong_count(self));
+    }
+}
+
+impl<T: Prefetch> Prefetch for Option<T> {
+    #[inline]
+    fn prefetch(&self) {
+        self.iter().for_each(T::prefetch);
+    }
+}
