@@ -48,7 +48,7 @@ pub use crate::protocol::{
 };
 pub use command_error::CommandError;
 pub use convergence::ConvergenceBlocker;
-pub(crate) use fact::InstantRead;
+pub(crate) use fact::AskedOperation;
 pub use fact::{DropReason, EventKind, Fact};
 pub(crate) use message::NetworkMessage;
 pub use message::PeerKnowledge;

@@ -14,6 +14,7 @@
 mod command_log;
 mod copy;
 mod keyframes;
+mod knowledge_replay;
 mod replay;
 mod rewrite;
 mod travel;
@@ -23,4 +24,5 @@ mod tests;
 
 pub use command_log::{Branch, CannotTravel, CommandSource, LoggedCommand, Timeline};
 pub use keyframes::{FactJournal, RunState};
+pub use knowledge_replay::KnowledgeReplay;
 pub use rewrite::{RewriteKind, TimelineRewrite};

@@ -8,7 +8,7 @@
 //! key_history     the writes of one key          staleness    how far a state is behind
 //! client_history  what one client has done       losses       the outcome of each write
 //! write_record    one write                      suspects     the step in which a write is lost
-//! reads           the result of a read
+//! operations      requests and their answers
 //! forgotten       the rule for forgetting, and a summary of older writes
 //! ```
 
@@ -18,8 +18,8 @@ mod guarantees;
 mod key_history;
 mod losses;
 mod observe;
+mod operations;
 mod queries;
-mod reads;
 mod staleness;
 mod state;
 mod suspects;

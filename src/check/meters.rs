@@ -157,7 +157,7 @@ impl Meters {
 
     /// Counts the last read of `ledger`.
     #[inline]
-    pub(crate) fn observe_read(&mut self, ledger: &Ledger) {
+    fn observe_read(&mut self, ledger: &Ledger) {
         let Some(read) = &ledger.last_read else { return };
         let count = |reads: &mut Reads| {
             reads.all += 1;

@@ -82,6 +82,7 @@ impl KeyState {
         if let Self::One(version) = self { Self::digest_of_write(version.id) } else { self.compute_digest() }
     }
 
+    #[inline(never)]
     fn compute_digest(&self) -> u64 {
         match self {
             Self::Empty => 0,
@@ -249,6 +250,7 @@ impl KeyState {
             || conflicts.uses_timestamps() && held.last_write_order(write).is_gt()
     }
 
+    #[inline(never)]
     fn reflects_among_several(&self, write: &Version, conflicts: ConflictResolution) -> bool {
         if let Self::Crdt(state) = self {
             // `write` may be the reading of another counter: then everything that it had seen counts.
@@ -274,7 +276,8 @@ impl KeyState {
         matches!(self.clone().merge(other, conflicts), MergeOutcome::Stored { .. })
     }
 
-    #[inline]
+    #[expect(clippy::inline_always, reason = "the shortcuts know that the state is one version")]
+    #[inline(always)]
     pub fn merge(&mut self, other: &Self, conflicts: ConflictResolution) -> MergeOutcome {
         let (Self::One(version), Self::One(incoming)) = (&mut *self, other) else {
             return self.merge_several(other, conflicts);
@@ -385,6 +388,7 @@ impl KeyState {
     }
 
     /// Compares the vectors of the two sets. If neither includes the other, all versions stay.
+    #[inline(never)]
     fn merge_sets(&mut self, other: &Self) -> MergeOutcome {
         let (mut vector, incoming) = (self.history(), other.history());
         match (vector.includes(&incoming), incoming.includes(&vector)) {
@@ -408,6 +412,7 @@ impl KeyState {
         self.replace(merged, None)
     }
 
+    #[inline(never)]
     fn merge_siblings(&mut self, other: &Self, conflicts: ConflictResolution) -> MergeOutcome {
         if self.digest() == other.digest() {
             return MergeOutcome::Unchanged;

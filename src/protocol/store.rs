@@ -64,7 +64,8 @@ impl Store {
         self.slots.resize_with(last.index() + 1, KeySlot::default);
     }
 
-    #[inline]
+    #[expect(clippy::inline_always, reason = "the shortcuts know that the state is one version")]
+    #[inline(always)]
     pub(super) fn merge(&mut self, key: KeyId, held: &KeyState, rule: ConflictResolution) -> MergeOutcome {
         let slot = self.slot(key);
         let before = slot.held.digest();

@@ -144,10 +144,10 @@ impl EventKind {
     }
 }
 
-/// A step that is a whole read: the replica answered at once. Most steps of a busy run are such, so the ledger and the history
-/// take both facts together.
+/// The fact [`EventKind::Asked`]. In a busy run most operations are *instant*: their replica answers in the same step. The ledger
+/// and the history take the facts of those together.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct InstantRead<'a> {
+pub(crate) struct AskedOperation<'a> {
     pub(crate) at: RunPosition,
     pub(crate) op: OperationId,
     pub(crate) client: ClientId,
@@ -155,21 +155,37 @@ pub(crate) struct InstantRead<'a> {
     pub(crate) key: KeyId,
     pub(crate) level: ConsistencyLevel,
     pub(crate) required: u16,
-    pub(crate) found: &'a KeyState,
+    pub(crate) action: &'a SharedOperation,
 }
 
-impl<'a> InstantRead<'a> {
+impl<'a> AskedOperation<'a> {
     #[inline]
-    pub(crate) fn of(step: &'a [Fact]) -> Option<Self> {
-        let [Fact { at, kind: first }, Fact { kind: second, .. }] = step else { return None };
-        match (first, second) {
-            (
-                &EventKind::Asked { op, client, node, key, level, required, ref action },
-                EventKind::Answered { op: answered, outcome: OperationOutcome::Found(found) },
-            ) if op == *answered && action.is_read() => {
-                Some(Self { at: *at, op, client, node, key, level, required, found })
-            }
-            _ => None,
-        }
+    pub(crate) fn of(fact: &'a Fact) -> Option<Self> {
+        let EventKind::Asked { op, client, node, key, level, required, ref action } = fact.kind else {
+            return None;
+        };
+        Some(Self { at: fact.at, op, client, node, key, level, required, action })
+    }
+
+    /// The step is a whole read, with this result.
+    #[inline]
+    pub(crate) fn instant_read(step: &'a [Fact]) -> Option<(Self, &'a KeyState)> {
+        let [asked, Fact { kind: EventKind::Answered { op, outcome: OperationOutcome::Found(found) }, .. }] =
+            step
+        else {
+            return None;
+        };
+        Some((Self::of(asked).filter(|it| it.op == *op && it.action.is_read())?, found))
+    }
+
+    /// The first four facts of the step are a whole write of this version. The third says that the replica has stored it.
+    #[inline]
+    pub(crate) fn instant_write(step: &'a [Fact]) -> Option<(Self, &'a Arc<Version>)> {
+        use EventKind::{Accepted, Answered, Stored};
+        let [asked, accepted, Fact { kind: Stored { .. }, .. }, answered, ..] = step else { return None };
+        let (write, Accepted { op, node, version }) = (Self::of(asked)?, &accepted.kind) else { return None };
+        let is_acknowledged = matches!(answered.kind,
+            Answered { op, outcome: OperationOutcome::Written(id) } if (op, id) == (write.op, version.id));
+        (is_acknowledged && (*op, *node) == (write.op, write.node)).then_some((write, version))
     }
 }

@@ -115,8 +115,7 @@ impl Simulation {
 
     /// The size of a clone: its scheduled events, the replicas' slots and the clients' sessions.
     pub fn weight(&self) -> u64 {
-        let own = |node: &SimulatedNode| node.replica.weight() + node.knowledge.weight();
-        let logs: usize = self.nodes.iter().map(own).sum();
+        let logs: usize = self.nodes.iter().map(|node| node.replica.weight()).sum();
         let clients: usize = self.clients.iter().map(|client| 3 + client.session.weight()).sum();
         let slots = self.nodes.len() * self.keys.len();
         (self.queue.len() + self.held_messages.len() + slots + logs + clients) as u64

@@ -54,7 +54,7 @@ impl Simulation {
         }
     }
 
-    /// An error if the simulation does not track knowledge, with the reason.
+    /// An error if the simulation cannot track knowledge, with the reason.
     pub fn check_knowledge_tracking(&self) -> Result<(), &'static str> {
         if !self.settings.protocol.has_no_leader() {
             Err("replicas that follow a log learn positions in it, not what others hold")
@@ -65,16 +65,15 @@ impl Simulation {
         }
     }
 
-    pub(crate) fn stop_tracking_knowledge(&mut self) {
-        self.tracks_knowledge = false;
+    /// From now on replicas remember what they hear. Only a replay for the fog does that.
+    pub(crate) fn track_knowledge(&mut self) {
+        self.tracks_knowledge = self.check_knowledge_tracking().is_ok();
     }
 
-    #[inline]
+    #[inline(never)]
     pub(super) fn record_knowledge(&mut self, message: &NetworkMessage) {
-        if self.tracks_knowledge {
-            let node = &mut self.nodes[message.to.index()];
-            node.knowledge.on_message(message.from, self.now, message.body.sender_state(), &node.replica);
-        }
+        let node = &mut self.nodes[message.to.index()];
+        node.knowledge.on_message(message.from, self.now, message.body.sender_state(), &node.replica);
     }
 
     /// A replica's knowledge is lost with its process.

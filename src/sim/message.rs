@@ -76,22 +76,11 @@ impl PeerKnowledge {
         self.last_states.get(key.index())?.as_ref()
     }
 
-    /// True for the first report of a key.
-    #[inline]
-    fn record_state(&mut self, key: KeyId, at: SimTime, held: &KeyState) -> bool {
-        match self.last_states.get_mut(key.index()) {
-            Some(Some(last)) => {
-                *last = (at, held.clone());
-                false
-            }
-            _ => key.index() < MAX_TRACKED_KEYS && self.record_first_state(key, at, held),
+    fn record_state(&mut self, key: KeyId, at: SimTime, held: &KeyState) {
+        if key.index() < MAX_TRACKED_KEYS {
+            self.last_states.resize(self.last_states.len().max(key.index() + 1), None);
+            self.last_states[key.index()] = Some((at, held.clone()));
         }
-    }
-
-    #[cold]
-    fn record_first_state(&mut self, key: KeyId, at: SimTime, held: &KeyState) -> bool {
-        self.last_states.resize(self.last_states.len().max(key.index() + 1), None);
-        self.last_states[key.index()].replace((at, held.clone())).is_none()
     }
 }
 
@@ -102,10 +91,6 @@ pub(super) struct ReplicaKnowledge {
     peers: Vec<Option<PeerKnowledge>>,
     /// The newest comes last.
     requests: VecDeque<(CorrelationId, (KeyId, KeyState))>,
-    /// The newest operation that was ever among them.
-    newest: Option<OperationId>,
-    /// Recorded states, for [`Self::weight`].
-    entries: usize,
 }
 
 impl ReplicaKnowledge {
@@ -115,23 +100,14 @@ impl ReplicaKnowledge {
 
     /// Remembers a request, because its answer may not repeat the key and the state.
     pub(super) fn record_request(&mut self, (id, key, held): (CorrelationId, KeyId, &KeyState)) {
-        // A coordinator mostly sends the same request to several replicas in a row.
-        if self.requests.back().is_some_and(|(last, (_, state))| *last == id && state == held) {
-            return;
-        }
         let requests = &mut self.requests;
-        match id {
-            // A new operation has no earlier request to replace.
-            CorrelationId::Op(op) if Some(op) > self.newest => self.newest = Some(op),
-            CorrelationId::Op(_) | CorrelationId::Hint(..) => requests.retain(|(known, _)| *known != id),
-        }
+        requests.retain(|(known, _)| *known != id);
         requests.push_back((id, (key, held.clone())));
         if requests.len() > MAX_TRACKED_REQUESTS {
             requests.pop_front();
         }
     }
 
-    #[inline]
     pub(super) fn on_message(
         &mut self,
         from: NodeId,
@@ -139,10 +115,9 @@ impl ReplicaKnowledge {
         contents: MessageContents<'_>,
         receiver: &Replica,
     ) {
-        let peer = match self.peers.get_mut(from.index()) {
-            Some(Some(peer)) => peer,
-            _ => add_peer(&mut self.peers, from),
-        };
+        self.peers.resize(self.peers.len().max(from.index() + 1), None);
+        let new = || PeerKnowledge { last_heard: at, last_states: Vec::new() };
+        let peer = self.peers[from.index()].get_or_insert_with(new);
         peer.last_heard = at;
         let request =
             |id| self.requests.iter().rev().find(|(known, _)| *known == id).map(|(_, request)| request);
@@ -151,7 +126,7 @@ impl ReplicaKnowledge {
             MessageContents::OneKey(key, held) => Some((key, held)),
             MessageContents::ManyKeys(contents) => {
                 for (key, held) in contents {
-                    self.entries += usize::from(peer.record_state(*key, at, held));
+                    peer.record_state(*key, at, held);
                 }
                 None
             }
@@ -162,20 +137,9 @@ impl ReplicaKnowledge {
                 .filter(|(_, held)| held.digest() == content),
         };
         if let Some((key, held)) = reported {
-            self.entries += usize::from(peer.record_state(key, at, held));
+            peer.record_state(key, at, held);
         }
     }
-
-    /// The size of a clone's own copy, in units of about fifty bytes.
-    pub(super) fn weight(&self) -> usize {
-        2 * self.entries + self.peers.len()
-    }
-}
-
-#[cold]
-fn add_peer(peers: &mut Vec<Option<PeerKnowledge>>, node: NodeId) -> &mut PeerKnowledge {
-    peers.resize(peers.len().max(node.index() + 1), None);
-    peers[node.index()].insert(PeerKnowledge { last_heard: SimTime::ZERO, last_states: Vec::new() })
 }
 
 /// The beliefs of one replica, or of all, about the others.

@@ -156,7 +156,9 @@ impl Simulation {
     pub(super) fn deliver(&mut self, message: &NetworkMessage) {
         let &NetworkMessage { id, from, to, label: MessageSummary { kind, carries, op }, .. } = message;
         self.record_with(|| EventKind::Delivered { message: id, from, to, kind, carries, op });
-        self.record_knowledge(message);
+        if self.tracks_knowledge {
+            self.record_knowledge(message);
+        }
         #[cfg(test)]
         if self.deliver_with_bug(message) {
             return;

@@ -70,7 +70,7 @@ pub struct Simulation {
     /// Used under Patroni only: its etcd, and by replica the balancer's opinion for each pool.
     pub(super) etcd: LockStore,
     pub(super) health_checks: Vec<[HealthCheck; 2]>,
-    /// See [`Self::check_knowledge_tracking`].
+    /// See [`Self::track_knowledge`].
     pub(super) tracks_knowledge: bool,
     /// An upper bound for the operations that wait for a replica to become eligible.
     pub(super) waiting_operations: usize,
@@ -188,7 +188,6 @@ impl Simulation {
             #[cfg(test)]
             injected_bug: None,
         };
-        simulation.tracks_knowledge = simulation.check_knowledge_tracking().is_ok();
         simulation.put_initial_values();
         simulation.start_gossip();
         simulation.start_replicas();

@@ -10,7 +10,7 @@ use crate::{
     base::{OperationId, PartitionId, RunPosition, Seed, SimTime},
     check::{Anomalies, ConditionJudge, Ledger, Meters, Verdict, run_history::RunHistory},
     scenario::Scenario,
-    sim::{CommandError, Simulation},
+    sim::{CommandError, Fact, Simulation},
 };
 
 use super::keyframes::{FactJournal, Keyframe, Keyframes, RunState};
@@ -27,6 +27,16 @@ pub struct LoggedCommand {
     /// True for an operation whose client still waited for an earlier answer.
     #[serde(skip)]
     pub overlaps: bool,
+}
+
+impl LoggedCommand {
+    /// `simulation` must have come to the step of the command.
+    #[inline(never)]
+    pub(super) fn repeat(&self, simulation: &mut Simulation, facts: &mut Vec<Fact>) {
+        simulation.advance_clock(self.at.at);
+        let repeated = simulation.apply(&self.command, facts);
+        debug_assert!(repeated.is_ok(), "a logged command is accepted again: {self:?}");
+    }
 }
 
 /// The origin of a command.
@@ -113,7 +123,6 @@ impl Timeline {
     pub fn headless(scenario: Arc<Scenario>, seed: Seed) -> Self {
         let mut timeline = Self::new(scenario, seed);
         timeline.live.is_drawable = false;
-        timeline.live.simulation.stop_tracking_knowledge();
         timeline
     }
 
@@ -418,21 +427,13 @@ impl Timeline {
         let is_command = self.next_is_command();
         let start = self.journal.page().len();
         if is_command {
-            self.repeat_command();
+            self.log[self.cursor].repeat(&mut self.live.simulation, self.journal.page());
+            self.cursor += 1;
         } else {
             self.live.simulation.step(self.journal.page());
         }
         self.record_step(start);
         true
-    }
-
-    #[inline(never)]
-    fn repeat_command(&mut self) {
-        let (logged, simulation) = (&self.log[self.cursor], &mut self.live.simulation);
-        simulation.advance_clock(logged.at.at);
-        let repeated = simulation.apply(&logged.command, self.journal.page());
-        debug_assert!(repeated.is_ok(), "a logged command is accepted again: {logged:?}");
-        self.cursor += 1;
     }
 
     /// Performs every step due by `time` and sets the clock to it.

@@ -16,7 +16,7 @@ use crate::{
     base::{Prefetch, RunPosition, Seed, SimTime},
     check::{Ledger, Meters, run_history::Recorder},
     scenario::Scenario,
-    sim::{EventKind, Fact, InstantRead, Simulation},
+    sim::{AskedOperation, EventKind, Fact, Simulation},
 };
 
 /// The complete state at one position: enough to continue the run.
@@ -40,18 +40,16 @@ impl RunState {
     /// Records the facts of one step.
     #[inline]
     pub(super) fn observe_step(&mut self, facts: &[Fact]) {
-        if let Some(read) = InstantRead::of(facts) {
-            self.observe_instant_read(&read);
-        } else {
-            for fact in facts {
-                // Each frequent kind gets a copy of `observe` with only its own cases.
-                #[expect(clippy::match_same_arms, reason = "the copies differ")]
-                match fact.kind {
-                    EventKind::Sent { .. } => self.observe(fact),
-                    EventKind::Delivered { .. } => self.observe(fact),
-                    EventKind::Stored { .. } => self.observe(fact),
-                    _ => self.observe_any(fact),
-                }
+        let is_operation = matches!(facts.first(), Some(Fact { kind: EventKind::Asked { .. }, .. }));
+        let observed = if is_operation { self.observe_instant_operation(facts) } else { 0 };
+        for fact in &facts[observed..] {
+            // Each frequent kind gets a copy of `observe` with only its own cases.
+            #[expect(clippy::match_same_arms, reason = "the copies differ")]
+            match fact.kind {
+                EventKind::Sent { .. } => self.observe(fact),
+                EventKind::Delivered { .. } => self.observe(fact),
+                EventKind::Stored { .. } => self.observe(fact),
+                _ => self.observe_any(fact),
             }
         }
         self.ledger.end_step(facts, &self.simulation);
@@ -75,13 +73,25 @@ impl RunState {
         self.observe(fact);
     }
 
+    /// Returns the number of facts that it has taken: none, unless the replica answered at once.
     #[inline(never)]
-    fn observe_instant_read(&mut self, read: &InstantRead<'_>) {
-        let staleness = self.ledger.observe_instant_read(read, &self.simulation);
-        self.recorder.observe_instant_read(read, staleness, &self.simulation);
-        if self.is_drawable {
-            self.meters.observe_read(&self.ledger);
+    fn observe_instant_operation(&mut self, facts: &[Fact]) -> usize {
+        let Self { simulation, ledger, meters, recorder, is_drawable } = self;
+        let taken = if let Some((read, found)) = AskedOperation::instant_read(facts) {
+            let staleness = ledger.observe_instant_read((&read, found), simulation);
+            recorder.observe_instant_read((&read, found), staleness, simulation);
+            2
+        } else if let Some((write, version)) = AskedOperation::instant_write(facts) {
+            ledger.observe_instant_write((&write, version), &facts[2], simulation);
+            recorder.observe_instant_write((&write, version), simulation);
+            4
+        } else {
+            return 0;
+        };
+        if *is_drawable {
+            meters.observe(&facts[taken - 1], ledger);
         }
+        taken
     }
 
     /// The size of a clone, in units of about fifty bytes.

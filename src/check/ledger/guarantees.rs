@@ -258,7 +258,7 @@ impl Ledger {
 
     /// Judges monotonic writes and writes follow reads for the versions that a replica has begun to show. A write breaks each
     /// guarantee once, at the first replica that shows it too early.
-    #[expect(clippy::inline_always, reason = "it shares its look-ups with `on_stored`")]
+    #[expect(clippy::inline_always, reason = "it shares its look-ups with `observe_stored`")]
     #[inline(always)]
     pub(super) fn judge_order(
         &mut self,

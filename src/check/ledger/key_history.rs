@@ -285,7 +285,7 @@ impl KeyHistory {
     }
 
     /// The state of a replica has changed to `held`, or has withstood a write.
-    #[expect(clippy::inline_always, reason = "it shares its look-ups with `Ledger::on_stored`")]
+    #[expect(clippy::inline_always, reason = "it shares its look-ups with `Ledger::observe_stored`")]
     #[inline(always)]
     pub(super) fn store(
         &mut self,

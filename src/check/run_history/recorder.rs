@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use super::{Accepted, ChunkedLog, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation};
 use crate::{
-    action::{Command, SharedOperation},
+    action::Command,
     base::{NodeId, OperationId, RunPosition},
     check::{Ledger, Staleness},
-    data::Version,
+    data::{KeyState, Version},
     protocol::{CoordinatorAction, MessageKind},
-    sim::{EventKind, Fact, InstantRead, OperationOutcome, Simulation},
+    sim::{AskedOperation, EventKind, Fact, OperationOutcome, Simulation},
 };
 
 /// Follows the facts of a run from its start and keeps its history. The default keeps all of it, and its memory grows
@@ -74,62 +74,65 @@ impl Recorder {
         }
     }
 
-    /// As [`Self::observe`] for its two facts.
+    /// As [`Self::observe`] for the facts of [`AskedOperation::instant_read`].
     #[inline]
     pub(crate) fn observe_instant_read(
         &mut self,
-        &InstantRead { at, op, client, node, key, level, required, found }: &InstantRead<'_>,
+        (read, found): (&AskedOperation<'_>, &KeyState),
         staleness: Option<Arc<Staleness>>,
         simulation: &Simulation,
     ) {
-        let (invoked, returned) = (self.point(at), self.point(at));
-        let coordinator = Some(node).filter(|_| simulation.settings().protocol.has_no_leader());
-        let answer = OperationOutcome::Found(found.clone());
-        self.history.revision += 2;
-        self.history.operations.push_with(RunOperation::prefetch, || RunOperation {
-            op,
-            client,
-            key,
-            act: SharedOperation::READ,
-            level,
-            required,
-            invoked,
-            returned: Some(returned),
-            answer: Some(answer),
-            contacts: Nodes::of(node),
+        let coordinator = Some(read.node).filter(|_| simulation.settings().protocol.has_no_leader());
+        let (invoked, returned) = (self.point(read.at), Some(self.point(read.at)));
+        let answer = Some(OperationOutcome::Found(found.clone()));
+        let nodes = || coordinator.map(Nodes::of).unwrap_or_default();
+        self.add(2, || RunOperation {
+            returned,
+            answer,
             coordinator,
-            asked: coordinator.map(Nodes::of).unwrap_or_default(),
-            answered: coordinator.map(Nodes::of).unwrap_or_default(),
-            accepted: None,
+            asked: nodes(),
+            answered: nodes(),
             staleness,
+            ..RunOperation::new(read, invoked)
         });
+    }
+
+    /// As [`Self::observe`] for the facts of [`AskedOperation::instant_write`].
+    #[inline]
+    pub(crate) fn observe_instant_write(
+        &mut self,
+        (write, version): (&AskedOperation<'_>, &Arc<Version>),
+        simulation: &Simulation,
+    ) {
+        let owner = Some(write.node).filter(|node| simulation.is_owner(*node, write.key));
+        let (invoked, returned) = (self.point(write.at), Some(self.point(write.at)));
+        let nodes = || owner.map(Nodes::of).unwrap_or_default();
+        self.last_accepted = Some(write.op);
+        self.add(3, || RunOperation {
+            returned,
+            answer: Some(OperationOutcome::Written(version.id)),
+            coordinator: Some(write.node),
+            asked: nodes(),
+            answered: nodes(),
+            accepted: Some(Accepted { at: write.at, version: Arc::clone(version) }),
+            ..RunOperation::new(write, invoked)
+        });
+    }
+
+    /// Adds an operation that this number of facts has made.
+    #[expect(clippy::inline_always, reason = "as `PushWith`")]
+    #[inline(always)]
+    fn add(&mut self, facts: u64, operation: impl FnOnce() -> RunOperation) {
+        self.history.revision += facts;
+        self.history.operations.push_with(RunOperation::prefetch, operation);
     }
 
     #[inline(never)]
     fn asked(&mut self, fact: &Fact) {
-        let EventKind::Asked { op, client, node, key, level, required, ref action } = fact.kind else {
-            return;
-        };
+        let Some(asked) = AskedOperation::of(fact) else { return };
         self.waiting += 1;
         let invoked = self.point(fact.at);
-        self.history.revision += 1;
-        self.history.operations.push_with(RunOperation::prefetch, || RunOperation {
-            op,
-            client,
-            key,
-            act: action.clone(),
-            level,
-            required,
-            invoked,
-            returned: None,
-            answer: None,
-            contacts: Nodes::of(node),
-            coordinator: None,
-            asked: Nodes::default(),
-            answered: Nodes::default(),
-            accepted: None,
-            staleness: None,
-        });
+        self.add(1, || RunOperation::new(&asked, invoked));
     }
 
     #[inline(never)]
@@ -298,6 +301,32 @@ impl Recorder {
         let at = self.point(at);
         self.history.faults.push(Fault { at, kind });
         self.history.revision += 1;
+    }
+}
+
+impl RunOperation {
+    #[inline]
+    fn new(
+        &AskedOperation { op, client, node, key, level, required, action, .. }: &AskedOperation<'_>,
+        invoked: Point,
+    ) -> Self {
+        Self {
+            op,
+            client,
+            key,
+            act: action.clone(),
+            level,
+            required,
+            invoked,
+            returned: None,
+            answer: None,
+            contacts: Nodes::of(node),
+            coordinator: None,
+            asked: Nodes::default(),
+            answered: Nodes::default(),
+            accepted: None,
+            staleness: None,
+        }
     }
 }
 

@@ -53,7 +53,8 @@ fn shortcuts_change_neither_facts_nor_state() {
         });
         let scenario = Arc::new(scenario);
         for seed in (0..u64::from(crate::runs::runs(2, 40))).map(Seed) {
-            let short = Simulation::new(Arc::clone(&scenario), seed);
+            let mut short = Simulation::new(Arc::clone(&scenario), seed);
+            short.track_knowledge();
             let mut runs =
                 [(short.clone().with_bug(InjectedBug::NoShortcuts), Vec::new()), (short, Vec::new())];
             let mut stream = seed.stream(RandomPurpose::Prediction, [0, 0]);

@@ -1,0 +1,285 @@
+//! Operations, from their request to their answer.
+
+use std::sync::Arc;
+
+use super::{
+    client_history::{PASTS, PastKind},
+    state::{FinishedOperation, Ledger, OpenRequest, ReadRecord},
+    write_record::{WriteReply, WriteRequest},
+};
+use crate::{
+    base::{ClientId, NodeId, OperationId, RunPosition, SimDuration, WriteId},
+    check::{
+        AnomalyKind, Staleness,
+        anomaly_note::{
+            AnomalyDetail, AnomalyNote, WriteOrigin, split_brain_evidence, unavailability_reason,
+        },
+        sides::side_index,
+    },
+    data::{KeyState, Version},
+    sim::{AskedOperation, Fact, OperationOutcome, Simulation},
+};
+
+impl Ledger {
+    /// As [`Self::observe`] for the facts of [`AskedOperation::instant_read`]. Returns how stale the read is.
+    #[inline]
+    pub(crate) fn observe_instant_read(
+        &mut self,
+        (read, found): (&AskedOperation<'_>, &KeyState),
+        simulation: &Simulation,
+    ) -> Option<Arc<Staleness>> {
+        self.copy_known_versions();
+        let request = self.new_request(read, simulation);
+        let staleness = self.on_read(&request, found, read.at, simulation);
+        self.finish(request, (true, staleness.clone()), read.at);
+        staleness
+    }
+
+    /// As [`Self::observe`] for the facts of [`AskedOperation::instant_write`]; `stored` is the third.
+    #[inline]
+    pub(crate) fn observe_instant_write(
+        &mut self,
+        (write, version): (&AskedOperation<'_>, &Arc<Version>),
+        stored: &Fact,
+        simulation: &Simulation,
+    ) {
+        let request = self.new_request(write, simulation);
+        let accepted = request.write_request(simulation);
+        self.accept((write.op, version), (write.node, write.at), Some(accepted), simulation);
+        self.observe_stored(stored, simulation);
+        self.copy_known_versions();
+        self.on_written(&request, (version.id, Some(version)), write.at);
+        self.finish(request, (true, None), write.at);
+    }
+
+    #[inline(never)]
+    pub(super) fn on_request(&mut self, fact: &Fact, simulation: &Simulation) {
+        let Some(asked) = AskedOperation::of(fact) else { return };
+        if asked.action.is_read() {
+            self.copy_known_versions();
+            self.newest_read = Some(asked.op);
+            self.keys[asked.key.index()].open_reads += 1;
+        }
+        let request = self.new_request(&asked, simulation);
+        self.open.insert(asked.op, request);
+    }
+
+    #[expect(clippy::inline_always, reason = "the request of an instant operation then stays in registers")]
+    #[inline(always)]
+    fn new_request(&mut self, asked: &AskedOperation<'_>, simulation: &Simulation) -> OpenRequest {
+        let &AskedOperation { op, client, node, key, at, action, .. } = asked;
+        let pasts = self.clients[client.index()].pasts.each_ref().map(|past| past.length);
+        let (side, acks) = (side_index(node, &mut self.sides, simulation), self.keys[key.index()].acks);
+        let action = action.clone();
+        OpenRequest { op, client, node, key, action, at, side, acks, pasts, known: None, version: None }
+    }
+
+    #[inline(never)]
+    pub(super) fn on_accepted(
+        &mut self,
+        op: OperationId,
+        place: (NodeId, RunPosition),
+        version: &Arc<Version>,
+        simulation: &Simulation,
+    ) {
+        let request = self.open.get_mut(op).map(|open| {
+            open.version = Some(Arc::clone(version));
+            open.write_request(simulation)
+        });
+        self.accept((op, version), place, request, simulation);
+    }
+
+    /// `request` is `None` if the client has given up.
+    fn accept(
+        &mut self,
+        (op, version): (OperationId, &Arc<Version>),
+        (node, at): (NodeId, RunPosition),
+        request: Option<WriteRequest>,
+        simulation: &Simulation,
+    ) {
+        self.disturbed = at.at;
+        self.suspects.wake(Some(version.key));
+        self.suspects.has_seen_dependencies |= version.dependencies.is_some();
+        self.written_keys.0.push(version.key);
+        self.written_keys.1 = version.id;
+        if let Some(WriteRequest { client, pasts, .. }) = request {
+            for kind in PASTS {
+                self.clients[client.index()].checks[kind.write_guarantee() as usize].count +=
+                    u64::from(pasts[kind as usize] > 0);
+            }
+        }
+        if self.keys[version.key.index()].accept(version, (node, at), request, simulation) {
+            self.times_to_consistency.push(SimDuration::ZERO);
+            self.suspect(version.key, version.id);
+        }
+        if let Some(group) = simulation.settings().protocol.group_of(node) {
+            let client = request.map(|request| request.client);
+            self.judge_split_brain((op, client, &group.members), (node, version, at), simulation);
+        }
+    }
+
+    /// Logs it once if two members of one set take writes as primaries.
+    #[inline(never)]
+    fn judge_split_brain(
+        &mut self,
+        (op, client, members): (OperationId, Option<ClientId>, &[NodeId]),
+        (node, version, at): (NodeId, &Arc<Version>, RunPosition),
+        simulation: &Simulation,
+    ) {
+        let is_primary = |member: &NodeId| simulation.primaries().any(|primary| primary == *member);
+        if !is_primary(&node) || !members.iter().any(|member| *member != node && is_primary(member)) {
+            return self.rival_writes.retain(|(rival, ..)| !members.contains(rival));
+        }
+        let rivals: Vec<_> = self.rival_writes.iter().filter(|(rival, ..)| members.contains(rival)).collect();
+        if let [first] = rivals[..]
+            && first.0 != node
+            && is_primary(&first.0)
+        {
+            let evidence = split_brain_evidence(first, (node, version, at), &simulation.names());
+            let detail =
+                AnomalyDetail::Described { kind: AnomalyKind::SplitBrain, write: Some(version.id), evidence };
+            self.anomalies.push(AnomalyNote { at, key: version.key, node, client, op: Some(op), detail });
+        }
+        if self.rival_writes.iter().all(|(rival, ..)| *rival != node) {
+            self.rival_writes.push((node, version.without_dependencies(), at));
+        }
+    }
+
+    #[inline(never)]
+    pub(super) fn on_answer(
+        &mut self,
+        op: OperationId,
+        outcome: &OperationOutcome,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        if self.newest_read.take_if(|newest| *newest == op).is_none() {
+            self.copy_known_versions();
+        }
+        let Some(request) = self.open.remove(op) else { return self.suspects.wake(None) };
+        self.keys[request.key.index()].open_reads -= usize::from(request.action.is_read());
+        let mut staleness = None;
+        match outcome {
+            OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } => {
+                self.on_written(&request, (*write, request.version.as_ref()), at);
+            }
+            OperationOutcome::Found(found) => staleness = self.on_read(&request, found, at, simulation),
+            _ => self.on_failure(&request, outcome, at),
+        }
+        self.finish(request, (outcome.is_ok(), staleness), at);
+    }
+
+    #[inline]
+    fn on_written(
+        &mut self,
+        request: &OpenRequest,
+        (write, version): (WriteId, Option<&Arc<Version>>),
+        at: RunPosition,
+    ) {
+        self.tally.writes += 1;
+        self.keys[request.key.index()].acknowledge(write, at.at);
+        let recent = request.recent(PastKind::Written, version.map(|_| write), at);
+        self.clients[request.client.index()].on_success(recent);
+        self.remember(request, PastKind::Written, version.map_or(&[], std::slice::from_ref), at);
+    }
+
+    #[expect(clippy::inline_always, reason = "as `new_request`")]
+    #[inline(always)]
+    fn finish(
+        &mut self,
+        request: OpenRequest,
+        (is_ok, staleness): (bool, Option<Arc<Staleness>>),
+        at: RunPosition,
+    ) {
+        let OpenRequest { op, client, node, key, action: act, at: asked, side, .. } = request;
+        self.suspects.wake(Some(key));
+        if let Some(side) = side.and_then(|side| self.sides.get_mut(side)) {
+            side.total += 1;
+            side.answered += u64::from(is_ok);
+        }
+        let (at, answered) = (asked.at, at.at);
+        let finished = || FinishedOperation { op, client, node, key, act, at, answered, staleness };
+        self.finished.push_with(|_| {}, finished);
+    }
+
+    /// Logs the first failure of a client since its last success.
+    #[cold]
+    fn on_failure(&mut self, request: &OpenRequest, outcome: &OperationOutcome, at: RunPosition) {
+        self.tally.refused += u64::from(outcome.is_refusal());
+        self.tally.timed_out += u64::from(outcome.is_uncertain());
+        let history = &mut self.keys[request.key.index()];
+        if let Some(record) = request.version.as_ref().and_then(|version| history.record_mut(version.id)) {
+            record.reply = WriteReply::Failed;
+        }
+        let is_unserved = &mut self.clients[request.client.index()].is_unserved;
+        let Some(why) = (!*is_unserved).then(|| unavailability_reason(outcome)).flatten() else { return };
+        *is_unserved = true;
+        let (action, may_have_happened) =
+            (request.action.clone(), !outcome.is_refusal() && !request.action.is_read());
+        let detail = AnomalyDetail::Unavailable { asked: request.at, action, may_have_happened, why };
+        self.anomalies.push(request.note(at, detail));
+    }
+
+    #[expect(clippy::inline_always, reason = "the request of an instant read then stays in registers")]
+    #[inline(always)]
+    fn on_read(
+        &mut self,
+        request: &OpenRequest,
+        found: &KeyState,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) -> Option<Arc<Staleness>> {
+        let OpenRequest { op, client, node, key, acks: (_, last_ack), at: asked, .. } = *request;
+        let is_repeated = self.count_repeated_read(request, found, at);
+        let staleness = if is_repeated { None } else { self.judge_new_read(request, found, at, simulation) };
+        self.tally.reads += 1;
+        self.tally.primary_reads +=
+            u64::from(simulation.settings().leaderless().is_none() && simulation.is_primary(node));
+        self.clients[client.index()].on_success(request.recent(PastKind::Read, found.single_write(), at));
+        self.judge_order_of_read(request, found, at, simulation);
+        let (found, age) = (found.clone(), last_ack.map(|acked| asked.at.since(acked)));
+        self.last_read =
+            Some(ReadRecord { op, client, node, key, found, staleness: staleness.clone(), at, age });
+        staleness
+    }
+
+    #[inline(never)]
+    fn judge_new_read(
+        &mut self,
+        request: &OpenRequest,
+        found: &KeyState,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) -> Option<Arc<Staleness>> {
+        let (history, acks, asked) = (&mut self.keys[request.key.index()], request.acks.0, request.at.at);
+        let staleness = history.staleness_of_read(found, acks, simulation);
+        history.atomicity.add_read(history.certainly_missed(found, acks, asked), at);
+        if let Some(staleness) = staleness.clone() {
+            self.tally.stale_reads += 1;
+            let (versions, time) = self.worst_staleness;
+            self.worst_staleness = (versions.max(staleness.versions), time.max(asked.since(staleness.since)));
+            let initial = || history.initial.clone().map(|version| WriteOrigin { version, accepted: None });
+            let missed = staleness.missing.first().and_then(|write| history.record(*write));
+            let missed = missed.map(|record| (record.origin(), record.acked.map(|(_, at)| at)));
+            let missed = missed.or_else(|| Some((initial()?, None)));
+            let detail = AnomalyDetail::StaleRead { asked, found: found.clone(), staleness, missed };
+            self.anomalies.push(request.note(at, detail));
+        }
+        self.judge_and_remember_read(request, found, at, simulation);
+        staleness
+    }
+}
+
+impl OpenRequest {
+    #[inline]
+    fn write_request(&self, simulation: &Simulation) -> WriteRequest {
+        let Self { client, node, at, acks: (acks, _), pasts, .. } = *self;
+        WriteRequest {
+            client,
+            only_at: simulation.is_keyboard(client).then_some(node),
+            at: at.at,
+            acks,
+            pasts,
+        }
+    }
+}
