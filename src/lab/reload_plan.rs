@@ -78,9 +78,4 @@ impl ReloadPlan {
             at: new.at + moment.at.since(old.at),
         }
     }
-
-    /// In percent of the waypoints.
-    pub(super) fn progress(&self) -> u64 {
-        (self.passed * 100 / self.waypoints.len().max(1)) as u64
-    }
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     action::{ClientOperation, Condition, ReadCondition},
-    base::{ClientId, RunPosition, Seed, SimDuration, SimTime},
+    base::{ClientId, RunPosition, SimDuration, SimTime},
     check::{AnomalyKind, Verdict},
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
 };
@@ -163,53 +163,6 @@ impl RunTarget {
         }
         timeline.rest_until(stop);
         false
-    }
-}
-
-/// Replays a saved session from its beginning to its end.
-#[derive(Debug)]
-pub(super) struct SessionReplay {
-    timeline: Timeline,
-    runner: ScriptRunner,
-    /// The first step that could not be repeated.
-    failed: Option<String>,
-}
-
-impl SessionReplay {
-    pub(super) fn of(scenario: Arc<Scenario>, seed: Seed) -> Self {
-        let timeline = Timeline::new(Arc::clone(&scenario), seed);
-        Self { timeline, runner: ScriptRunner::new(scenario), failed: None }
-    }
-
-    /// Performs at most `steps` steps. Returns true if more are left.
-    pub(super) fn advance(&mut self, steps: usize) -> bool {
-        for _ in 0..steps {
-            match self.runner.poll(&mut self.timeline) {
-                RunnerPoll::Pending(target) => {
-                    if target.limit() == SimTime(u64::MAX) && self.timeline.next_at().is_none() {
-                        self.failed = Some("the session waits for an event that never comes".into());
-                        return false;
-                    }
-                    target.advance(&mut self.timeline, target.limit());
-                }
-                RunnerPoll::StepDone(StepResult { step, failed, .. }) => {
-                    let failed = failed.map(|why| format!("step {} of the session: {why}", step + 1));
-                    self.failed = self.failed.take().or(failed);
-                }
-                RunnerPoll::Finished => return false,
-            }
-        }
-        true
-    }
-
-    /// In percent of its steps.
-    pub(super) fn progress(&self) -> u64 {
-        (self.runner.next * 100 / self.runner.scenario.script.len().max(1)) as u64
-    }
-
-    /// The replayed session, and the first step that could not be repeated.
-    pub(super) fn end(self) -> (Timeline, Option<String>) {
-        (self.timeline, self.failed)
     }
 }
 

@@ -5,11 +5,10 @@ use std::{collections::BTreeSet, sync::Arc};
 
 use crate::{
     action::Command,
-    base::{RunPosition, Seed},
+    base::RunPosition,
     check::Verdict,
     lab::{
-        ClockState, CommandSource, GoalAttempt, LoggedCommand, ReloadReport, ScriptView, StatusMessage,
-        StepResult,
+        ClockState, CommandSource, LoggedCommand, ReloadReport, ScriptView, StatusMessage, StepResult,
         challenge_rules::check_command,
         command_translation::CommandTranslator,
         comparison::ComparisonRun,
@@ -23,17 +22,17 @@ use crate::{
 
 use super::{
     lesson::is_by_user,
-    state::{Breakpoint, Laboratory, LaboratoryOptions, PerformedStep, ScriptAdvance, StaleReadAction},
+    state::{Breakpoint, Laboratory, PerformedStep, ScriptAdvance},
 };
 
 impl Laboratory {
-    /// An empty laboratory for the changed preset, and the plan that fills it.
-    pub(super) fn plan_reload(&mut self, scenario: Arc<Scenario>, seed: Seed) -> (Self, ReloadPlan) {
+    /// The way of this run, for a laboratory with the changed preset.
+    pub(super) fn plan_reload(&mut self, scenario: &Scenario) -> ReloadPlan {
         self.skip_passed_steps();
         let mut waypoints = Vec::new();
         if self.timeline.pruned().is_none() {
             let steps = self.steps_on_line();
-            waypoints = self.story_waypoints(steps, &scenario);
+            waypoints = self.story_waypoints(steps, scenario);
             // After a switch to a branch, the log may have commands of steps that the story has taken back.
             let begun = steps.iter().map(|it| it.step).chain(self.runner.began().map(|_| self.runner.next()));
             let lines: BTreeSet<usize> = begun.map(|step| self.scenario.script[step].line).collect();
@@ -46,16 +45,7 @@ impl Laboratory {
                 |it: &LoggedCommand| Waypoint { at: it.at, action: WaypointAction::Command(it.clone()) };
             waypoints.extend(commands.map(waypoint));
         }
-        let start =
-            LaboratoryOptions { seed, first_stale_read: StaleReadAction::Ignore, clock: ClockState::Stopped };
-        let mut fresh = Self::new(scenario, start);
-        let goal = fresh
-            .scenario
-            .goal
-            .clone()
-            .filter(|_| self.goal_attempt.is_some() || fresh.scenario.allowed_actions.is_some());
-        fresh.goal_attempt = goal.map(GoalAttempt::new);
-        (fresh, ReloadPlan::new(waypoints, CommandTranslator::of(&self.timeline)))
+        ReloadPlan::new(waypoints, CommandTranslator::of(&self.timeline))
     }
 
     /// The performed steps, up to the first whose command is on another branch.
@@ -108,20 +98,13 @@ impl Laboratory {
         all.into_iter().enumerate().map(in_order).collect()
     }
 
-    /// Performs at most `steps` steps. Returns true if more are left.
-    pub(super) fn advance_reload(&mut self, plan: &mut ReloadPlan, steps: usize) -> bool {
-        for _ in 0..steps {
-            if let Some(attempt) = &mut self.goal_attempt {
-                attempt.check(&self.timeline);
-            }
-            if plan.passed == plan.waypoints.len() {
-                return false;
-            }
-            if !self.approach_waypoint(plan) {
-                self.pass_waypoint(plan);
-            }
+    /// Returns true if waypoints were left.
+    pub(super) fn reload_step(&mut self, plan: &mut ReloadPlan) -> bool {
+        let has_waypoint = plan.passed < plan.waypoints.len();
+        if has_waypoint && !self.approach_waypoint(plan) {
+            self.pass_waypoint(plan);
         }
-        true
+        has_waypoint
     }
 
     /// Goes on by one event or one step of the script. Returns false once the run is at the next waypoint.
@@ -196,20 +179,19 @@ impl Laboratory {
         self.timeline.apply(command, logged.cause.clone()).map_err(|why| SkipReason::Refused(why.to_string()))
     }
 
-    /// Puts the fresh laboratory in place of this one.
-    pub(super) fn finish_reload(&mut self, mut fresh: Self, plan: ReloadPlan) {
-        if fresh.scenario.is_saved_session() {
-            fresh.runner = ScriptRunner::finished(Arc::clone(&fresh.scenario));
-            (fresh.performed_steps, fresh.steps_before_playhead) = (Vec::new(), 0);
-            fresh.script = ScriptView::default();
+    /// Brings the playhead, the story and the controls to where they are in `old`.
+    pub(super) fn finish_reload(&mut self, old: &Self, plan: ReloadPlan) {
+        if self.scenario.is_saved_session() {
+            self.runner = ScriptRunner::finished(Arc::clone(&self.scenario));
+            (self.performed_steps, self.steps_before_playhead) = (Vec::new(), 0);
+            self.script = ScriptView::default();
         }
-        fresh.continue_script_at(fresh.runner.position());
+        self.continue_script_at(self.runner.position());
         let (playhead, steps) = plan.playhead;
-        fresh.return_to(playhead, steps.min(fresh.performed_steps.len()));
-        fresh.notify(StatusMessage::Reloaded(fresh.timeline.position().at));
-        fresh.take_over_controls(self, plan.script_end);
-        fresh.reload_report = Some(Arc::new(self.report_reload(&fresh, plan)));
-        self.replace_with(fresh);
+        self.return_to(playhead, steps.min(self.performed_steps.len()));
+        self.notify(StatusMessage::Reloaded(self.timeline.position().at));
+        self.take_over_controls(old, plan.script_end);
+        self.reload_report = Some(Arc::new(old.report_reload(self, plan)));
     }
 
     /// The clock, the stops, the lane and the comparison are as the user left them in `old`.

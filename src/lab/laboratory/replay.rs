@@ -5,22 +5,25 @@ use std::sync::Arc;
 
 use crate::{
     action::Command,
-    base::{RunPosition, Seed},
+    base::{RunPosition, Seed, SimTime},
     lab::{
-        CannotTravel, ClockState, GoalAttempt, RewriteKind, SavedRun, StatusMessage, TimelineRewrite,
+        CannotTravel, ClockState, GoalAttempt, RewriteKind, SavedRun, StatePart, StatusMessage,
+        TimelineRewrite,
         comparison::ComparisonRun,
-        script::{ScriptRunner, SessionReplay},
+        script::{RunnerPoll, ScriptRunner, StepResult},
     },
     scenario::Scenario,
     system::IS_WEB_PAGE,
 };
 
-use super::state::{Laboratory, LaboratoryOptions, PendingReplay, StaleReadAction};
+use super::state::{
+    JournalReplay, Laboratory, LaboratoryOptions, PendingReplay, ReplaySource, StaleReadAction, StoryProgress,
+};
 
 impl Laboratory {
     pub(super) fn start_rewrite(&mut self, rewrite: Result<TimelineRewrite, CannotTravel>) {
         match rewrite {
-            Ok(rewrite) => self.start_replay(PendingReplay::Line(rewrite)),
+            Ok(rewrite) => self.start_replay(PendingReplay::Line(Box::new(rewrite))),
             Err(why) => self.notify(why),
         }
     }
@@ -35,20 +38,14 @@ impl Laboratory {
     pub(super) fn advance_replay(&mut self, steps: usize) -> bool {
         let more = match &mut self.replay {
             Some(PendingReplay::Line(rewrite)) => rewrite.advance(steps),
-            Some(PendingReplay::Session(_, session)) => session.advance(steps),
-            Some(PendingReplay::Journal(fresh, journal)) => fresh.advance_journal(journal, steps),
-            Some(PendingReplay::Reload(fresh, plan)) => !IS_WEB_PAGE && fresh.advance_reload(plan, steps),
+            Some(PendingReplay::Fresh(fresh, source)) => (0..steps).all(|_| fresh.replay_step(source)),
             None => return false,
         };
         if !more {
             match self.replay.take() {
-                Some(PendingReplay::Line(rewrite)) => self.apply_rewrite(rewrite),
-                Some(PendingReplay::Session(fresh, session)) => self.open_saved(*fresh, session),
-                Some(PendingReplay::Journal(fresh, _)) => {
-                    self.replace_with(Self { first_stale_read: self.first_stale_read, ..*fresh });
-                }
-                Some(PendingReplay::Reload(fresh, plan)) if !IS_WEB_PAGE => self.finish_reload(*fresh, plan),
-                Some(PendingReplay::Reload(..)) | None => {}
+                Some(PendingReplay::Line(rewrite)) => self.apply_rewrite(*rewrite),
+                Some(PendingReplay::Fresh(fresh, source)) => self.finish_replay(*fresh, source),
+                None => {}
             }
             self.clock_changed = true;
             while self.replay.is_none() && !self.deferred_requests.is_empty() {
@@ -57,6 +54,52 @@ impl Laboratory {
             }
         }
         more
+    }
+
+    /// One step of a fresh laboratory. Returns true if more are left.
+    fn replay_step(&mut self, source: &mut ReplaySource) -> bool {
+        if let Some(attempt) = &mut self.goal_attempt {
+            attempt.check(&self.timeline);
+        }
+        match source {
+            ReplaySource::Session(failure) => self.session_step(failure),
+            ReplaySource::Journal(journal) => self.journal_step(journal),
+            ReplaySource::Reload(plan) => !IS_WEB_PAGE && self.reload_step(plan),
+        }
+    }
+
+    fn session_step(&mut self, failure: &mut Option<String>) -> bool {
+        match self.runner.poll(&mut self.timeline) {
+            RunnerPoll::Pending(target) => {
+                if target.limit() == SimTime(u64::MAX) && self.timeline.next_at().is_none() {
+                    *failure = Some("the session waits for an event that never comes".into());
+                    return false;
+                }
+                target.advance(&mut self.timeline, target.limit());
+            }
+            RunnerPoll::StepDone(StepResult { step, failed: Some(why), .. }) => {
+                failure.get_or_insert_with(|| format!("step {} of the session: {why}", step + 1));
+            }
+            RunnerPoll::StepDone(_) => {}
+            RunnerPoll::Finished => return false,
+        }
+        true
+    }
+
+    /// Puts the fresh laboratory in place of this one.
+    fn finish_replay(&mut self, mut fresh: Self, source: ReplaySource) {
+        match source {
+            ReplaySource::Session(failure) => {
+                fresh.timeline.seek(RunPosition::default());
+                fresh.runner = ScriptRunner::finished(Arc::clone(&fresh.scenario));
+                fresh.notify(failure.map_or(StatusMessage::SavedSession, StatusMessage::SessionFailed));
+                fresh.refresh_script_view();
+            }
+            ReplaySource::Journal(_) => fresh.first_stale_read = self.first_stale_read,
+            ReplaySource::Reload(_) if IS_WEB_PAGE => return,
+            ReplaySource::Reload(plan) => fresh.finish_reload(self, *plan),
+        }
+        self.replace_with(fresh);
     }
 
     /// Brings the compared run towards the playhead. Returns true if it still lags.
@@ -101,11 +144,18 @@ impl Laboratory {
                 };
                 (what, rewrite.progress())
             }
-            PendingReplay::Session(_, session) => ("as it was saved".into(), session.progress()),
-            PendingReplay::Reload(_, plan) => ("with the changed preset".into(), plan.progress()),
-            PendingReplay::Journal(fresh, journal) => {
+            PendingReplay::Fresh(fresh, source) => {
                 let given = fresh.timeline.pruned_commands() + fresh.timeline.log().len();
-                ("as it ended".into(), (given * 100 / journal.run.commands.len().max(1)) as u64)
+                let (what, done, all) = match source {
+                    ReplaySource::Session(_) => {
+                        ("as it was saved", fresh.runner.next(), fresh.scenario.script.len())
+                    }
+                    ReplaySource::Journal(journal) => ("as it ended", given, journal.run.commands.len()),
+                    ReplaySource::Reload(plan) => {
+                        ("with the changed preset", plan.passed, plan.waypoints.len())
+                    }
+                };
+                (what.into(), (done * 100 / all.max(1)) as u64)
             }
         };
         Some(format!("playing the session again {what}: {progress} %"))
@@ -164,10 +214,9 @@ impl Laboratory {
     /// Opens another scenario. A saved session is replayed first, and then lies in the future of the playhead: it
     /// happens again as time passes, and the user can travel in it.
     pub(super) fn load(&mut self, scenario: Arc<Scenario>, start: LaboratoryOptions) {
-        let fresh = Self::new(Arc::clone(&scenario), start);
-        if scenario.is_saved_session() {
-            let session = SessionReplay::of(scenario, start.seed);
-            self.start_replay(PendingReplay::Session(Box::new(fresh), session));
+        let fresh = Self::new(scenario, start);
+        if fresh.scenario.is_saved_session() {
+            self.start_replay(PendingReplay::Fresh(Box::new(fresh), ReplaySource::Session(None)));
         } else {
             self.replace_with(fresh);
         }
@@ -175,23 +224,25 @@ impl Laboratory {
 
     /// Replays the run of a journal to its end, and stops the clock there. The story goes on where it was.
     pub(in crate::lab) fn resume(&mut self, run: Arc<SavedRun>) {
-        let (fresh, journal) = Self::for_journal(run);
-        self.start_replay(PendingReplay::Journal(Box::new(fresh), journal));
+        let story: StoryProgress = run.state(StatePart::Story).unwrap_or_default();
+        let mut fresh = Self::for_replay(Arc::clone(&run.scenario), run.scenario.seed);
+        fresh.goal_attempt = run.scenario.goal.clone().filter(|_| story.is_attempt).map(GoalAttempt::new);
+        let source = ReplaySource::Journal(JournalReplay { run, story, steps: 0 });
+        self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));
     }
 
+    /// Plays the present run again with a changed preset.
     pub(super) fn reload(&mut self, scenario: Arc<Scenario>, seed: Seed) {
-        let (fresh, plan) = self.plan_reload(scenario, seed);
-        self.start_replay(PendingReplay::Reload(Box::new(fresh), plan));
+        let source = ReplaySource::Reload(Box::new(self.plan_reload(&scenario)));
+        let mut fresh = Self::for_replay(scenario, seed);
+        let is_attempt = self.goal_attempt.is_some() || fresh.scenario.allowed_actions.is_some();
+        fresh.goal_attempt = fresh.scenario.goal.clone().filter(|_| is_attempt).map(GoalAttempt::new);
+        self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));
     }
 
-    fn open_saved(&mut self, mut fresh: Self, session: SessionReplay) {
-        let (timeline, failed) = session.end();
-        fresh.timeline = timeline;
-        fresh.timeline.seek(RunPosition::default());
-        fresh.runner = ScriptRunner::finished(Arc::clone(&fresh.scenario));
-        fresh.notify(failed.map_or(StatusMessage::SavedSession, StatusMessage::SessionFailed));
-        fresh.refresh_script_view();
-        self.replace_with(fresh);
+    fn for_replay(scenario: Arc<Scenario>, seed: Seed) -> Self {
+        let (first_stale_read, clock) = (StaleReadAction::Ignore, ClockState::Stopped);
+        Self::new(scenario, LaboratoryOptions { seed, first_stale_read, clock })
     }
 
     /// Begins the preset again, so that the user can try to reach its goal.

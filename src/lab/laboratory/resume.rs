@@ -1,10 +1,8 @@
 //! Resumes the run of a journal: gives its commands again, and lets the script repeat its steps between them.
 
-use std::sync::Arc;
+use crate::lab::{SavedRun, StatusMessage};
 
-use crate::lab::{ClockState, GoalAttempt, SavedRun, StatePart, StatusMessage};
-
-use super::state::{JournalReplay, Laboratory, LaboratoryOptions, StaleReadAction, StoryProgress};
+use super::state::{JournalReplay, Laboratory, StoryProgress};
 
 impl Laboratory {
     /// Counts the presets that were opened, and the attempts at a goal.
@@ -29,44 +27,27 @@ impl Laboratory {
         }
     }
 
-    /// An empty laboratory for the run of a journal, and the replay that fills it.
-    pub(super) fn for_journal(run: Arc<SavedRun>) -> (Self, JournalReplay) {
-        let (seed, first_stale_read) = (run.scenario.seed, StaleReadAction::Ignore);
-        let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Stopped };
-        let mut fresh = Self::new(Arc::clone(&run.scenario), start);
-        let story: StoryProgress = run.state(StatePart::Story).unwrap_or_default();
-        fresh.goal_attempt = run.scenario.goal.clone().filter(|_| story.is_attempt).map(GoalAttempt::new);
-        (fresh, JournalReplay { run, story, steps: 0 })
-    }
-
-    /// Performs at most `steps` steps. Returns true if more are left.
-    pub(super) fn advance_journal(&mut self, replay: &mut JournalReplay, steps: usize) -> bool {
+    /// Goes on by one event, one command or one step of the story. Returns true if more are left.
+    pub(super) fn journal_step(&mut self, replay: &mut JournalReplay) -> bool {
         let SavedRun { commands, end, .. } = &*replay.run;
-        for _ in 0..steps {
-            if let Some(attempt) = &mut self.goal_attempt {
-                attempt.check(&self.timeline);
+        // A step that was performed before an undo has a wrong number of events before it, but the right time.
+        let step = replay.story.performed.get(replay.steps).filter(|(_, at)| at.by_time() <= end.by_time());
+        match (self.timeline.replay_step(commands, step.map_or(*end, |(_, at)| *at)), step) {
+            (Ok(true), _) => {}
+            (Ok(false), Some((step, _))) => {
+                self.repeat_performed_step(*step);
+                replay.steps += 1;
             }
-            // A step that was performed before an undo has a wrong number of events before it, but the right time.
-            let step =
-                replay.story.performed.get(replay.steps).filter(|(_, at)| at.by_time() <= end.by_time());
-            match (self.timeline.replay_step(commands, step.map_or(*end, |(_, at)| *at)), step) {
-                (Ok(true), _) => {}
-                (Ok(false), Some((step, _))) => {
-                    self.repeat_performed_step(*step);
-                    replay.steps += 1;
-                }
-                (Ok(false), None) => {
-                    self.continue_script_at(replay.story.position);
-                    self.notify(StatusMessage::Resumed(self.timeline.position().at));
-                    return false;
-                }
-                (Err(given), _) => {
-                    self.timeline.truncate_future();
-                    let why =
-                        format!("the session ends early: its {} cannot be repeated", given.command.name());
-                    self.notify(StatusMessage::SessionFailed(why));
-                    return false;
-                }
+            (Ok(false), None) => {
+                self.continue_script_at(replay.story.position);
+                self.notify(StatusMessage::Resumed(self.timeline.position().at));
+                return false;
+            }
+            (Err(given), _) => {
+                self.timeline.truncate_future();
+                let why = format!("the session ends early: its {} cannot be repeated", given.command.name());
+                self.notify(StatusMessage::SessionFailed(why));
+                return false;
             }
         }
         true

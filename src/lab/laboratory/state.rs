@@ -15,7 +15,7 @@ use crate::{
         condition_lane::ConditionTracker,
         diagnosis::LuckSurvey,
         reload_plan::ReloadPlan,
-        script::{RunTarget, ScriptPosition, ScriptRunner, SessionReplay, StepResult},
+        script::{RunTarget, ScriptPosition, ScriptRunner, StepResult},
         snapshot_cache::SnapshotCache,
     },
     scenario::{PresetChange, Scenario},
@@ -82,13 +82,18 @@ pub(super) struct PerformedStep {
 
 #[derive(Debug)]
 pub(super) enum PendingReplay {
-    Line(TimelineRewrite),
-    /// A saved session, and the laboratory that will show it.
-    Session(Box<Laboratory>, SessionReplay),
-    /// The same for a journal.
-    Journal(Box<Laboratory>, JournalReplay),
-    /// The same for the present run with a changed preset.
-    Reload(Box<Laboratory>, ReloadPlan),
+    Line(Box<TimelineRewrite>),
+    /// A fresh laboratory replays a run, and then takes the place of the present one.
+    Fresh(Box<Laboratory>, ReplaySource),
+}
+
+#[derive(Debug)]
+pub(super) enum ReplaySource {
+    /// The script of a saved session; with the first step that could not be repeated.
+    Session(Option<String>),
+    Journal(JournalReplay),
+    /// The present run with a changed preset.
+    Reload(Box<ReloadPlan>),
 }
 
 #[derive(Debug)]
