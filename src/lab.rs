@@ -39,6 +39,7 @@ mod snapshot;
 mod snapshot_cache;
 mod speed;
 mod step_focus;
+mod step_parts;
 mod suggested_values;
 mod time_precision;
 mod told_read;

@@ -3,7 +3,7 @@
 use crate::{
     action::{CausalContext, ClientOperation, ClientPolicy, Command, KeyOperation, WritePrecondition},
     net::PartitionShape,
-    scenario::{Scenario, ScriptStep, StepAction},
+    scenario::Scenario,
     sentences::ForbiddenCommand,
 };
 
@@ -18,13 +18,6 @@ pub(super) fn check_command(scenario: &Scenario, command: &Command) -> Result<()
         return Err(ForbiddenCommand::Action { name, allowed: allowed.clone() });
     }
     forbidden_field(command).map_or(Ok(()), |field| Err(ForbiddenCommand::Field { action: name, field }))
-}
-
-pub(super) fn step_command(step: &ScriptStep) -> Option<&Command> {
-    match &step.action {
-        StepAction::Do(command) | StepAction::Request { command, .. } => Some(command),
-        _ => None,
-    }
 }
 
 /// The action of the step that gives this command.

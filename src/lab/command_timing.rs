@@ -6,7 +6,10 @@
 //! other    write ───────────────────── OK  read ───── crash              keys keep their times, if they can
 //! ```
 
-use super::{CommandSource, LoggedCommand, Timeline};
+use super::{
+    LoggedCommand, Timeline,
+    step_parts::{has_given, waits_for_time},
+};
 use crate::{
     action::{Command, Condition},
     base::{ClientId, SimDuration, SimTime},
@@ -90,11 +93,6 @@ impl TimedCommand {
     }
 }
 
-fn has_given(step: &ScriptStep, logged: &LoggedCommand) -> bool {
-    let (StepAction::Do(command) | StepAction::Request { command, .. }) = &step.action else { return false };
-    logged.cause == CommandSource::Script(step.line) && *command == logged.command
-}
-
 /// The conditions that these steps wait for, with the pauses around them. Without a condition the gap says it all.
 fn waits_for_conditions(steps: &[ScriptStep]) -> Vec<ScriptWait> {
     let mut waits = Vec::new();
@@ -138,14 +136,4 @@ fn follows_answer(line: &Timeline, logged: &LoggedCommand) -> bool {
     let mut earlier = line.history().operations.iter().rev().filter(|other| other.op < logged.op);
     let last = earlier.find(|other| other.client == operation.client);
     last.and_then(|last| last.returned).is_some_and(|returned| returned.at.at == logged.at.at)
-}
-
-/// True if the condition can come true just because time passes.
-pub(super) fn waits_for_time(condition: &Condition) -> bool {
-    match condition {
-        Condition::Elapsed(_) => true,
-        Condition::Not(inner) => waits_for_time(inner),
-        Condition::All(parts) | Condition::Any(parts) => parts.iter().any(waits_for_time),
-        _ => false,
-    }
 }

@@ -12,8 +12,9 @@ use crate::{
 
 use super::{
     Timeline,
-    challenge_rules::{check_command, step_command},
+    challenge_rules::check_command,
     script::{CHECK_INTERVAL, DEFAULT_LIMIT, RunTarget, RunnerPoll, ScriptRunner, StepResult},
+    step_parts::step_command,
 };
 
 #[derive(Debug, Clone)]

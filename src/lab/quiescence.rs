@@ -2,7 +2,7 @@
 
 use crate::action::Condition;
 
-use super::{Narrator, StatusMessage, Timeline, command_timing::waits_for_time, diagnosis::Diagnosis};
+use super::{Narrator, StatusMessage, Timeline, diagnosis::Diagnosis, step_parts::waits_for_time};
 
 /// People wait for this diagnosis, so it is short.
 const MAX_DIAGNOSIS_STEPS: u64 = 10_000;

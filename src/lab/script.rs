@@ -15,6 +15,7 @@ use crate::{
 use super::{
     AwaitedEvent, CommandSource, LoggedCommand, Narrator, StatusMessage, StepFocus, Timeline, quiescence,
     step_focus::submitted,
+    step_parts::{has_given, step_command},
 };
 
 /// The limit of a `when` or an `until` without its own.
@@ -204,15 +205,8 @@ impl ScriptRunner {
 
     /// The step that gave this command, if it has begun.
     fn performed(&self, logged: &LoggedCommand) -> Option<usize> {
-        let CommandSource::Script(line) = logged.cause else { return None };
-        let gave_it = |step: &ScriptStep| match &step.action {
-            StepAction::Do(command) | StepAction::Request { command, .. } => {
-                step.line == line && *command == logged.command
-            }
-            _ => false,
-        };
         let begun = self.begun().map_or(0, |last| last + 1);
-        self.scenario.script.iter().take(begun).rposition(gave_it)
+        self.scenario.script.iter().take(begun).rposition(|step| has_given(step, logged))
     }
 
     /// Goes back to the step of an undone command, and returns that step.
@@ -262,7 +256,7 @@ impl ScriptRunner {
         let Some(step) = self.scenario.script.get(self.next) else { return false };
         let mut awaited = [self.awaited_before(step), self.awaited_of_client(step)].into_iter().flatten();
         self.acted_at.is_none()
-            && matches!(step.action, StepAction::Do(_) | StepAction::Request { .. })
+            && step_command(step).is_some()
             && awaited.all(|target| target.state(timeline) == Some(true))
     }
 

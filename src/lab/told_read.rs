@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{CommandSource, Timeline, diagnosis::DiagnosisSubject};
+use super::{CommandSource, Timeline, diagnosis::DiagnosisSubject, step_parts::simple_conditions};
 use crate::{
     action::{Condition, KeyOperation},
     base::{KeyId, NodeId, OperationId},
@@ -50,10 +50,5 @@ impl ToldRead {
 
 /// True if a claim says something about the last read.
 pub(super) fn judges_read(claim: &Condition) -> bool {
-    match claim {
-        Condition::LastRead(_) => true,
-        Condition::All(parts) | Condition::Any(parts) => parts.iter().any(judges_read),
-        Condition::Not(inner) => judges_read(inner),
-        _ => false,
-    }
+    simple_conditions(claim).iter().any(|it| matches!(it, Condition::LastRead(_)))
 }

@@ -12,9 +12,9 @@ use crate::{
     },
     base::{NodeId, SimDuration, WriteId, describe_skew},
     check::Verdict,
-    lab::Timeline,
+    lab::{Timeline, step_parts::step_command},
     protocol::MessageKind,
-    scenario::{MoveRule, StepAction, file::MoveKind},
+    scenario::{MoveRule, file::MoveKind},
     sentences::commands_text,
 };
 
@@ -83,10 +83,10 @@ pub(super) fn subject_text(subject: TurnSubject, run: &GameRun) -> String {
             });
             format!("{request} reaches {}", names.node(to))
         }
-        TurnSubject::Step(step) => match simulation.scenario().script.get(step).map(|step| &step.action) {
-            Some(StepAction::Do(command) | StepAction::Request { command, .. }) => command_text(command, run),
-            _ => "the story goes on".into(),
-        },
+        TurnSubject::Step(step) => {
+            let command = simulation.scenario().script.get(step).and_then(step_command);
+            command.map_or_else(|| "the story goes on".into(), |command| command_text(command, run))
+        }
     }
 }
 

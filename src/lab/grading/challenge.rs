@@ -9,8 +9,8 @@ use crate::{
     check::{Verdict, pluralize},
     lab::{
         Timeline,
-        challenge_rules::step_command,
         goal_attempt::{MissedGoal, check_goal, play_to_goal},
+        step_parts::step_command,
     },
     scenario::{Goal, Scenario, ScriptStep, StepAction},
 };

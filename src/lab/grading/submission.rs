@@ -4,7 +4,7 @@ use std::{collections::BTreeSet, sync::Arc};
 
 use crate::{
     base::Seed,
-    lab::challenge_rules::{check_command, step_command},
+    lab::{challenge_rules::check_command, step_parts::step_command},
     scenario::{
         Scenario, ScriptStep, StepAction, StepTiming,
         file::to_inline_yaml,

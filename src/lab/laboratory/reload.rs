@@ -15,8 +15,9 @@ use crate::{
         reload_plan::{ReloadPlan, Waypoint, WaypointAction},
         script::{CHECK_INTERVAL, RunTarget, RunnerPoll, ScriptRunner},
         script_alignment::align_scripts,
+        step_parts::step_command,
     },
-    scenario::{Scenario, StepAction},
+    scenario::Scenario,
     sentences::{ReloadProblem, SkipReason},
 };
 
@@ -53,8 +54,7 @@ impl Laboratory {
         let lines: BTreeSet<usize> = self.timeline.log().iter().filter_map(script_line).collect();
         let is_on_line = |performed: &&PerformedStep| {
             let step = &self.scenario.script[performed.step];
-            let is_command = matches!(step.action, StepAction::Do(_) | StepAction::Request { .. });
-            !is_command || performed.has_failed || lines.contains(&step.line)
+            step_command(step).is_none() || performed.has_failed || lines.contains(&step.line)
         };
         &self.performed_steps[..self.performed_steps.iter().take_while(is_on_line).count()]
     }

@@ -7,6 +7,7 @@ use crate::{
     base::{ClientId, KeyId},
     check::{Anomaly, AnomalyKind},
     data::Value,
+    lab::step_parts::simple_conditions,
     scenario::{
         Scenario,
         file::to_inline_yaml,
@@ -129,17 +130,17 @@ impl SearchGoal {
     pub(super) fn subjects(&self) -> GoalSubjects {
         let mut subjects = GoalSubjects::default();
         if let Some((condition, _)) = &self.condition {
-            subjects.collect(condition);
+            for simple in simple_conditions(condition) {
+                subjects.add(simple);
+            }
         }
         subjects
     }
 }
 
 impl GoalSubjects {
-    fn collect(&mut self, condition: &Condition) {
+    fn add(&mut self, condition: &Condition) {
         match condition {
-            Condition::All(parts) | Condition::Any(parts) => parts.iter().for_each(|part| self.collect(part)),
-            Condition::Not(inner) => self.collect(inner),
             Condition::Replica { key, expected, .. } => {
                 self.keys.push(*key);
                 match expected {

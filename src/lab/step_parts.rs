@@ -1,0 +1,33 @@
+//! The commands in the steps of a script, and the simple conditions in a combined one.
+
+use super::{CommandSource, LoggedCommand};
+use crate::{
+    action::{Command, Condition},
+    scenario::{ScriptStep, StepAction},
+};
+
+pub(super) fn step_command(step: &ScriptStep) -> Option<&Command> {
+    match &step.action {
+        StepAction::Do(command) | StepAction::Request { command, .. } => Some(command),
+        _ => None,
+    }
+}
+
+/// True if this step gave the command.
+pub(super) fn has_given(step: &ScriptStep, logged: &LoggedCommand) -> bool {
+    logged.cause == CommandSource::Script(step.line) && step_command(step) == Some(&logged.command)
+}
+
+/// The conditions inside `all`, `any` and `not`, in their order.
+pub(super) fn simple_conditions(condition: &Condition) -> Vec<&Condition> {
+    match condition {
+        Condition::All(parts) | Condition::Any(parts) => parts.iter().flat_map(simple_conditions).collect(),
+        Condition::Not(inner) => simple_conditions(inner),
+        simple => vec![simple],
+    }
+}
+
+/// True if the condition can come true just because time passes.
+pub(super) fn waits_for_time(condition: &Condition) -> bool {
+    simple_conditions(condition).iter().any(|it| matches!(it, Condition::Elapsed(_)))
+}
