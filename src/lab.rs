@@ -12,6 +12,7 @@ mod command_translation;
 mod comparison;
 mod condition_lane;
 pub mod diagnosis;
+mod distinct;
 mod events;
 mod explanation;
 mod freshness;

@@ -11,7 +11,7 @@ use crate::{
     terminal::theme::compact_value,
 };
 
-use super::{Snapshot, step_focus::submitted};
+use super::{Snapshot, distinct::distinct, step_focus::submitted};
 
 const COLOURS: [&str; 7] = ["green", "red", "yellow", "purple", "orange", "blue", "teal"];
 const WORDS: [&str; 8] = ["jam", "fig", "egg", "ham", "oat", "tea", "rye", "nut"];
@@ -35,13 +35,7 @@ pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
 pub fn offers(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Value> {
     let scenario = &snapshot.scenario;
     let values = initial(scenario, key).cloned().chain(scripted(scenario, key));
-    let mut offers: Vec<Value> = Vec::new();
-    for value in values.chain(more(&shown(snapshot, key))) {
-        if offers.len() < limit && !offers.contains(&value) {
-            offers.push(value);
-        }
-    }
-    offers
+    distinct(values.chain(more(&shown(snapshot, key)))).into_iter().take(limit).collect()
 }
 
 fn initial(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = &Value> {

@@ -8,7 +8,7 @@ use crate::{
     action::{ClientChange, Command, NodeFault, RoutingPolicy, SessionGuarantee},
     base::NodeId,
     check::AnomalyKind,
-    lab::{LoggedCommand, Timeline},
+    lab::{LoggedCommand, Timeline, distinct::distinct},
     protocol::primary::{PromotionCause, ReplicationEvent},
     scenario::{PresetChange, ReplicaSpec},
     sentences::guarantee_text,
@@ -47,14 +47,8 @@ pub(super) fn change_candidates(target: &PreventionTarget, timeline: &Timeline) 
         }
     }
     changes.extend(missing_guarantee(target));
-    let mut distinct = VecDeque::new();
-    for change in changes {
-        let change = change.overriding(target.log().map(|logged| &logged.command));
-        if !distinct.contains(&change) {
-            distinct.push_back(change);
-        }
-    }
-    distinct
+    let commands = || target.log().map(|logged| &logged.command);
+    distinct(changes.into_iter().map(|change| change.overriding(commands()))).into()
 }
 
 fn conditional_writes(target: &PreventionTarget) -> Option<PresetChange> {

@@ -9,7 +9,7 @@ use super::{
 use crate::{
     action::{Command, HealTarget, MessageFault, NodeStatus, PromotionMethod},
     base::{MessageId, NodeId, Probability},
-    lab::Timeline,
+    lab::{Timeline, distinct::distinct},
     net::{LinkChange, LinkSelector},
     sentences::{DeliveryEffect, values_text},
     sim::{BlockedBy, DropReason, EventKind, Fact, Simulation},
@@ -60,20 +60,13 @@ pub(super) fn repair_candidates(simulation: &Simulation, goal: &RepairGoal) -> V
         &[promote],
         &[heal, promote],
     ] {
-        let all = parts.concat();
-        if !candidates.contains(&all) {
-            candidates.push(all);
-        }
+        candidates.push(parts.concat());
     }
     let orders = admin_candidates(simulation, goal.node());
     for first in [Vec::new(), [heal, recover].concat()] {
-        for all in orders.iter().map(|orders| [&first[..], orders].concat()) {
-            if !candidates.contains(&all) {
-                candidates.push(all);
-            }
-        }
+        candidates.extend(orders.iter().map(|orders| [&first[..], orders].concat()));
     }
-    candidates.into()
+    distinct(candidates).into()
 }
 
 /// The running replica with the longest log, if no primary runs.

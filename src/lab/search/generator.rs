@@ -1,7 +1,7 @@
 //! Draws random schedules. Each first draws its own mix of clients, keys, replicas, faults and pauses, and leaves the rest out
 //! (Groce et al., Swarm Testing, 2012): an anomaly needs a few things to meet, and the others get in their way.
 
-use std::{collections::BTreeSet, ops::RangeInclusive, sync::Arc};
+use std::{ops::RangeInclusive, sync::Arc};
 
 use crate::{
     action::{
@@ -10,6 +10,7 @@ use crate::{
     },
     base::{ClientId, KeyId, NodeId, RandomStream, SimDuration},
     data::{CrdtUpdate, Value, ValueKind},
+    lab::distinct::distinct,
     net::{LatencyDistribution, PartitionShape},
     scenario::Scenario,
     sim::Simulation,
@@ -71,10 +72,8 @@ struct ScheduleDraft<'a> {
 impl ScheduleGenerator {
     pub(super) fn new(simulation: &Simulation, goal: GoalSubjects) -> Self {
         let cluster = Arc::clone(simulation.scenario());
-        let mut keys = goal.keys.clone();
-        keys.extend([KeyId(0), KeyId(1)]);
-        let keys = distinct(keys);
-        let owners = distinct(keys.iter().flat_map(|key| simulation.owners(*key)).collect());
+        let keys = distinct(goal.keys.iter().copied().chain([KeyId(0), KeyId(1)]));
+        let owners = distinct(keys.iter().flat_map(|key| simulation.owners(*key)));
         let (settings, network) = (&cluster.settings, &cluster.network);
         let links = network.profiles().into_iter().map(|link| &link.delay);
         let applies = settings.sql().into_iter().flat_map(|policy| &policy.apply);
@@ -83,7 +82,7 @@ impl ScheduleGenerator {
             [settings.anti_entropy.map(|it| it.every), settings.protocol.hints().map(|it| it.replay_every)];
         let long = [settings.timeout, settings.protocol.reaction_time()];
         let scales = |times: Vec<SimDuration>| {
-            let times = distinct(times.into_iter().filter(|time| time.0 > 0).collect());
+            let times = distinct(times.into_iter().filter(|time| time.0 > 0));
             if times.is_empty() { vec![SimDuration::millis(1)] } else { times }
         };
         let short_times = scales(short.collect());
@@ -285,11 +284,4 @@ impl<'a> ScheduleDraft<'a> {
 pub(super) fn isolate(cluster: &Scenario, node: NodeId) -> Command {
     let name = Some(Arc::clone(&cluster.replicas[node.index()].name));
     Command::Partition { name, shape: PartitionShape::Isolate(node) }
-}
-
-/// Keeps the first of equal items.
-fn distinct<T: Ord + Copy>(mut items: Vec<T>) -> Vec<T> {
-    let mut seen = BTreeSet::new();
-    items.retain(|item| seen.insert(*item));
-    items
 }
