@@ -45,15 +45,8 @@ impl TimedCommand {
     /// The timing of a command that comes after `previous` on `line`.
     pub(super) fn new(line: &Timeline, logged: &LoggedCommand, previous: Option<&Self>) -> Self {
         let next_step = previous.map_or(0, |previous| previous.next_step);
-        let (original, not_before) = (logged.clone(), logged.at.at);
-        let fixed = Self {
-            original,
-            waits: Vec::new(),
-            gap: SimDuration::ZERO,
-            not_before,
-            next_step,
-            message: None,
-        };
+        let (original, not_before, gap) = (logged.clone(), logged.at.at, SimDuration::ZERO);
+        let fixed = Self { original, waits: Vec::new(), gap, not_before, next_step, message: None };
         let script = &line.simulation().scenario().script;
         let Some(index) = script[next_step..].iter().position(|step| has_given(step, logged)) else {
             return fixed;
@@ -84,6 +77,15 @@ impl TimedCommand {
             (timed.gap, timed.not_before) = (paused.unwrap_or(gap), SimTime::ZERO);
         }
         timed
+    }
+
+    /// The commands of `line` before this step.
+    pub(super) fn all_before(line: &Timeline, step: u64) -> Vec<Self> {
+        let mut commands = Vec::new();
+        for logged in line.log().iter().take_while(|logged| logged.at.step < step) {
+            commands.push(Self::new(line, logged, commands.last()));
+        }
+        commands
     }
 
     /// The client that must have its answer first. An operation that overlapped another on the line may do so again.

@@ -110,7 +110,7 @@ impl Diagnosis {
             DiagnosisSubject::Anomaly(ref anomaly) => missing(anomaly.node, anomaly.key),
             DiagnosisSubject::Overwrite(_) => None,
         };
-        let target = PreventionTarget::for_subject(timeline, &here, subject);
+        let target = PreventionTarget::for_subject(timeline, subject);
         let changes = target.as_ref().map(|target| change_options::change_candidates(target, timeline));
         Self { target, changes: changes.unwrap_or_default(), ..Self::with_goal(here, goal) }
     }

@@ -72,10 +72,7 @@ impl LuckSurvey {
         let twin = pattern.earlier_match(line);
         let start = end.saturating_sub(MAX_WINDOW).max(line.beginning().step);
         let start = start.max(twin.map_or(0, |twin| twin.at.step));
-        let mut commands: Vec<TimedCommand> = Vec::new();
-        for logged in line.log().iter().take_while(|logged| logged.at.step < end) {
-            commands.push(TimedCommand::new(line, logged, commands.last()));
-        }
+        let mut commands = TimedCommand::all_before(line, end);
         let earlier_commands = commands.partition_point(|timed| timed.original.at.step < start);
         let runs = u32::try_from(MOMENT_STEPS / (end - start).max(1)).unwrap_or(0).clamp(RUNS.0, RUNS.1);
         let (kind, state) = (anomaly.kind, SurveyState::Running);
@@ -167,11 +164,8 @@ impl LuckSurvey {
         }
         let next = line.applied_commands() - self.earlier_commands;
         let trial = moment.trial.get_or_insert_with(|| self.start_trial(moment.step, moment.finished, left));
-        let Poll::Ready(returns) =
-            trial.advance(&self.pattern, (&self.commands[next..], self.last_step), left)
-        else {
-            return;
-        };
+        let progress = trial.advance(&self.pattern, (&self.commands[next..], self.last_step), left);
+        let Poll::Ready(returns) = progress else { return };
         match moment.finished.checked_sub(1) {
             Some(run) => moment.outcomes |= u128::from(returns) << run,
             None if returns => {}

@@ -87,11 +87,8 @@ impl LuckTrial {
             }
         }
         let (op, end) = *self.ending.get_or_insert_with(|| {
-            let now = self.replay.run.position().at;
-            (
-                pattern.op.and_then(|op| self.replay.own_operation(op)),
-                now.max(pattern.anomaly.at.at) + TIME_LIMIT,
-            )
+            let end = self.replay.run.position().at.max(pattern.anomaly.at.at) + TIME_LIMIT;
+            (pattern.op.and_then(|op| self.replay.own_operation(op)), end)
         });
         if pattern.op.is_some() && op.is_none() {
             return Poll::Ready(false);

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{
     operation_costs::OperationCosts,
-    repair_attempt::{DiagnosisSubject, SimulationFork},
+    repair_attempt::{BlindOverwrite, DiagnosisSubject, SimulationFork},
 };
 use crate::{
     action::{ClientOperation, Command, KeyOperation},
@@ -58,11 +58,7 @@ pub(super) struct PreventionTarget {
 
 impl PreventionTarget {
     /// `None` if there is nothing to prevent, or if the beginning of the run is forgotten.
-    pub(super) fn for_subject(
-        timeline: &Timeline,
-        here: &SimulationFork,
-        subject: &DiagnosisSubject,
-    ) -> Option<Self> {
+    pub(super) fn for_subject(timeline: &Timeline, subject: &DiagnosisSubject) -> Option<Self> {
         if timeline.pruned().is_some() {
             return None;
         }
@@ -80,42 +76,29 @@ impl PreventionTarget {
                 };
                 let must_succeed = kind != AnomalyKind::Unavailable;
                 let operations = op.into_iter().map(|op| TargetOperation { op, must_succeed }).collect();
-                Some(Self {
-                    client,
-                    write,
-                    ..Self::new(timeline, (TargetKind::Anomaly(kind), operations), key, at)
-                })
+                let target = Self::new(timeline, TargetKind::Anomaly(kind), key, at);
+                Some(Self { operations, client, write, ..target })
             }
-            DiagnosisSubject::Overwrite(overwrite) => {
-                let replacing = TargetOperation { op: overwrite.replacing, must_succeed: false };
-                let what = (TargetKind::Overwrite, vec![as_on_line(overwrite.replaced), replacing]);
-                Some(Self {
-                    client: Some(overwrite.client),
-                    ..Self::new(timeline, what, overwrite.key, overwrite.at)
-                })
+            &DiagnosisSubject::Overwrite(BlindOverwrite { key, replaced, replacing, client, at }) => {
+                let replacing = TargetOperation { op: replacing, must_succeed: false };
+                let (operations, client) = (vec![as_on_line(replaced), replacing], Some(client));
+                Some(Self { operations, client, ..Self::new(timeline, TargetKind::Overwrite, key, at) })
             }
             DiagnosisSubject::Replica(node, key) => {
                 let Some(conflict) = find_conflicts(timeline, *key).swap_remove(node.index()) else {
-                    return Self::for_stale_replica(timeline, here, *node, *key);
+                    return Self::for_stale_replica(timeline, *node, *key);
                 };
                 let writes = [conflict.here.id, conflict.there.id].into_iter();
                 let operations = writes.map(|write| writing_operation(timeline, write).map(as_on_line));
-                let what = (TargetKind::Conflict, operations.collect::<Option<_>>()?);
-                Some(Self::new(timeline, what, *key, timeline.position()))
+                let (operations, now) = (operations.collect::<Option<_>>()?, timeline.position());
+                Some(Self { operations, ..Self::new(timeline, TargetKind::Conflict, *key, now) })
             }
         }
     }
 
-    fn new(
-        timeline: &Timeline,
-        (kind, operations): (TargetKind, Vec<TargetOperation>),
-        key: KeyId,
-        at: RunPosition,
-    ) -> Self {
-        let mut commands: Vec<TimedCommand> = Vec::new();
-        for logged in timeline.log().iter().take_while(|logged| logged.at.step < at.step) {
-            commands.push(TimedCommand::new(timeline, logged, commands.last()));
-        }
+    /// Without operations, client and write.
+    fn new(timeline: &Timeline, kind: TargetKind, key: KeyId, at: RunPosition) -> Self {
+        let (operations, commands) = (Vec::new(), TimedCommand::all_before(timeline, at.step));
         let tally = timeline.ledger().tally;
         let (failed, seed) = (tally.refused + tally.timed_out, timeline.seed());
         let scenario = Arc::clone(timeline.simulation().scenario());
@@ -124,17 +107,12 @@ impl PreventionTarget {
     }
 
     /// The target is a read that would be stale now.
-    fn for_stale_replica(
-        timeline: &Timeline,
-        here: &SimulationFork,
-        node: NodeId,
-        key: KeyId,
-    ) -> Option<Self> {
-        let (read, op) = stale_read_here(here, node, key)?;
+    fn for_stale_replica(timeline: &Timeline, node: NodeId, key: KeyId) -> Option<Self> {
+        let (read, op) = stale_read_here(timeline, node, key)?;
         let (at, client, cause) = (timeline.position(), Some(read.client), CommandSource::Program);
-        let what =
-            (TargetKind::Anomaly(AnomalyKind::StaleRead), vec![TargetOperation { op, must_succeed: true }]);
-        let mut target = Self { client, ..Self::new(timeline, what, key, at) };
+        let mut target =
+            Self { client, ..Self::new(timeline, TargetKind::Anomaly(AnomalyKind::StaleRead), key, at) };
+        target.operations.push(TargetOperation { op, must_succeed: true });
         let logged = LoggedCommand { at, op, command: Command::Submit(read), cause, overlaps: false };
         target.commands.push(TimedCommand::new(timeline, &logged, target.commands.last()));
         Some(target)
@@ -158,12 +136,8 @@ pub(super) fn writing_operation(timeline: &Timeline, write: WriteId) -> Option<O
 }
 
 /// A read of this replica that would be stale now, and the operation that it would be.
-fn stale_read_here(
-    here: &SimulationFork,
-    node: NodeId,
-    key: KeyId,
-) -> Option<(ClientOperation, OperationId)> {
-    let simulation = &here.simulation;
+fn stale_read_here(timeline: &Timeline, node: NodeId, key: KeyId) -> Option<(ClientOperation, OperationId)> {
+    let simulation = timeline.simulation();
     simulation.is_owner(node, key).then_some(())?;
     let clients = simulation.clients().iter().enumerate();
     let clients = clients.map(|(index, client)| (client.node != node, ClientId::at(index)));
@@ -171,7 +145,7 @@ fn stale_read_here(
         clients.filter(|(_, id)| simulation.has_client(*id) && !simulation.is_waiting(*id)).min()?;
     let (action, node) = (KeyOperation::Read, Some(node));
     let read = ClientOperation { client, node, key, action, level: None, wait: None };
-    let (mut copy, op) = (here.clone(), simulation.next_op());
+    let (mut copy, op) = (SimulationFork::of(timeline), simulation.next_op());
     let until = simulation.position().at + TIME_LIMIT;
     copy.apply(&Command::Submit(read.clone())).then_some(())?;
     while copy.ledger.answered(op).is_none() && copy.step(until) {}
