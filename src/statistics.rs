@@ -13,7 +13,9 @@ mod pooled_figures;
 mod run_figures;
 mod table;
 
-pub use cures::{CureEffect, CureRanking, RankedCure, cure_candidates, own_settings};
+pub use cures::{
+    CureEffect, CureRanking, RankedCure, cure_candidates, is_spread, own_settings, right_clocks,
+};
 pub use figure::{Figure, IntervalEstimate};
 pub use plot::BarPlot;
 pub use pooled_figures::{AffectedRuns, FigureEstimates, PooledFigures};

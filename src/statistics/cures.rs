@@ -118,32 +118,33 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
     }
     let profile = scenario.system.map(DatabaseSystem::profile);
     changes.retain(|change| profile.is_none_or(|profile| profile.has_settings_for(change)));
-    let has_wrong_clock = scenario.replicas.iter().any(|replica| replica.skew != 0 || replica.drift != 0);
-    if has_wrong_clock || commands().any(|command| matches!(command, Command::Skew { .. })) {
-        changes.push(PresetChange::new("clocks=right", "clocks that are right"));
-    }
-    let is_spread = |client: &ClientSpec| {
-        matches!(client.policy.route, RoutingPolicy::RoundRobin | RoutingPolicy::Random)
-    };
-    changes.extend(for_clients(
-        scenario,
-        is_spread,
-        &["route=sticky"],
-        "sticky sessions: one replica for each client",
-    ));
+    changes.extend(right_clocks(scenario, commands()));
+    let sticky = "sticky sessions: one replica for each client";
+    changes.extend(for_clients(scenario, is_spread, &["route=sticky"], sticky));
     // A SQL database has its own cure for that: `wait_for_own_write`.
     if scenario.settings.sql().is_none() {
         let guarantees = [SessionGuarantee::ReadYourWrites, SessionGuarantee::MonotonicReads];
         let lacks_one = |client: &ClientSpec| guarantees.iter().any(|it| !client.policy.promises(*it));
         let settings = ["guarantees=[read_your_writes, monotonic_reads]", "when_unable=wait"];
-        changes.extend(for_clients(
-            scenario,
-            lacks_one,
-            &settings,
-            "reads wait for what the client has seen (a token)",
-        ));
+        let token = "reads wait for what the client has seen (a token)";
+        changes.extend(for_clients(scenario, lacks_one, &settings, token));
     }
     changes.into_iter().map(|change| change.overriding(commands())).collect()
+}
+
+/// `None` if neither the preset nor one of the commands makes a clock wrong.
+pub fn right_clocks<'a>(
+    scenario: &Scenario,
+    mut commands: impl Iterator<Item = &'a Command>,
+) -> Option<PresetChange> {
+    let is_wrong = scenario.replicas.iter().any(|replica| replica.skew != 0 || replica.drift != 0)
+        || commands.any(|command| matches!(command, Command::Skew { .. }));
+    is_wrong.then(|| PresetChange::new("clocks=right", "clocks that are right"))
+}
+
+/// True if the requests of the client go to changing replicas.
+pub fn is_spread(client: &ClientSpec) -> bool {
+    matches!(client.policy.route, RoutingPolicy::RoundRobin | RoutingPolicy::Random)
 }
 
 /// The same settings for each client that `needs` them; `None` if no client does.

@@ -5,14 +5,15 @@ use std::collections::VecDeque;
 
 use super::target::{PreventionTarget, TargetKind};
 use crate::{
-    action::{ClientChange, Command, NodeFault, RoutingPolicy, SessionGuarantee},
+    action::{ClientChange, Command, NodeFault, SessionGuarantee},
     base::NodeId,
     check::AnomalyKind,
-    lab::{LoggedCommand, Timeline, distinct::distinct},
+    lab::{Timeline, distinct::distinct},
     protocol::primary::{PromotionCause, ReplicationEvent},
-    scenario::{PresetChange, ReplicaSpec},
+    scenario::PresetChange,
     sentences::guarantee_text,
     sim::{EventKind, Fact},
+    statistics::{is_spread, right_clocks},
 };
 
 /// The likeliest first.
@@ -20,18 +21,14 @@ pub(super) fn change_candidates(target: &PreventionTarget, timeline: &Timeline) 
     if target.kind == TargetKind::Overwrite {
         return conditional_writes(target).into_iter().collect();
     }
-    let scenario = &target.scenario;
+    let (scenario, commands) = (&target.scenario, || target.log().map(|logged| &logged.command));
     let mut changes = Vec::new();
     if target.kind == TargetKind::Anomaly(AnomalyKind::Unavailable)
         && scenario.settings.leaderless().is_some()
     {
         changes.push(PresetChange::new("levels=one", "reads and writes at ONE"));
     }
-    let has_skew_command = target.log().any(|logged| matches!(logged.command, Command::Skew { .. }));
-    let is_wrong = |replica: &ReplicaSpec| replica.skew != 0 || replica.drift != 0;
-    if has_skew_command || scenario.replicas.iter().any(is_wrong) {
-        changes.push(PresetChange::new("clocks=right", "clocks that are right"));
-    }
+    changes.extend(right_clocks(scenario, commands()));
     // Commands may have changed the settings: one may have come too late, another may have done the harm.
     for settings in [timeline.simulation().settings(), &scenario.settings] {
         changes.extend(PresetChange::of_protocol(settings, scenario.replicas.len()));
@@ -47,7 +44,6 @@ pub(super) fn change_candidates(target: &PreventionTarget, timeline: &Timeline) 
         }
     }
     changes.extend(missing_guarantee(target));
-    let commands = || target.log().map(|logged| &logged.command);
     distinct(changes.into_iter().map(|change| change.overriding(commands()))).into()
 }
 
@@ -67,14 +63,17 @@ fn only_moves_reads(change: &PresetChange) -> bool {
 /// One standby for a client whose reads the balancer spreads, unless a command sets its route.
 fn sticky_route(target: &PreventionTarget) -> Option<PresetChange> {
     let client = target.scenario.client(target.client?)?;
-    let is_spread = matches!(client.policy.route, RoutingPolicy::RoundRobin | RoutingPolicy::Random);
-    let sets_route = |logged: &LoggedCommand| matches!(&logged.command, Command::SetClient { client, change } if Some(*client) == target.client && change.route.is_some());
     let (name, follower) = (&client.name, target.scenario.settings.sql()?.follower_name());
-    (is_spread && !target.log().any(sets_route)).then(|| {
-        PresetChange::new(
-            format!("clients.{name}.route=sticky"),
-            format!("always the same {follower} for {name}"),
-        )
+    let description = format!("always the same {follower} for {name}");
+    let change = PresetChange::new(format!("clients.{name}.route=sticky"), description);
+    (is_spread(client) && !client_changes(target).any(|change| change.route.is_some())).then_some(change)
+}
+
+/// What commands have changed of the rules of the target's client.
+fn client_changes(target: &PreventionTarget) -> impl Iterator<Item = &ClientChange> {
+    target.log().filter_map(|logged| match &logged.command {
+        Command::SetClient { client, change } if Some(*client) == target.client => Some(change),
+        _ => None,
     })
 }
 
@@ -132,10 +131,7 @@ fn missing_guarantee(target: &PreventionTarget) -> Option<PresetChange> {
     }
     let client =
         target.scenario.client(target.client?).filter(|client| !client.policy.promises(guarantee))?;
-    let undoes = |change: &ClientChange| change.guarantees.is_some() || change.when_unable.is_some();
-    let is_undone = target.log().any(|logged| {
-        matches!(&logged.command, Command::SetClient { client, change } if Some(*client) == target.client && undoes(change))
-    });
+    let is_undone = client_changes(target).any(|it| it.guarantees.is_some() || it.when_unable.is_some());
     let (name, promise) = (&client.name, guarantee_text(guarantee));
     let description = format!("{promise} promised to {name}, who waits for a replica that has caught up");
     let set = vec![
