@@ -23,8 +23,8 @@ mod tests;
 
 pub use cone::{CausalCone, CausalRelation};
 pub use diagram::{
-    DeliveryOutcome, DiagramEvent, DiagramOperation, DiagramOperationKind, FaultInterval, FaultIntervalKind,
-    MessageArrow, MessageRelevance, OperationResponse, OrderedTime, SpaceTimeDiagram, VisibleValue,
+    DeliveryOutcome, DiagramEvent, DiagramOperation, FaultInterval, FaultIntervalKind, MessageArrow,
+    OperationResponse, OrderedTime, SpaceTimeDiagram, VisibleValue,
 };
 
 /// The diagram around the playhead. It is built again only if something happened.

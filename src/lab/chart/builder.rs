@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use super::diagram::{
-    DeliveryOutcome, DiagramEvent, DiagramOperation, DiagramOperationKind, FaultInterval, FaultIntervalKind,
-    MessageArrow, MessageRelevance, OperationResponse, OrderedTime, SpaceTimeDiagram, VisibleWriteHistory,
+    DeliveryOutcome, DiagramEvent, DiagramOperation, FaultInterval, FaultIntervalKind, MessageArrow,
+    OperationResponse, OrderedTime, SpaceTimeDiagram, VisibleWriteHistory,
 };
 use crate::{
-    action::{KeyOperation, MessageFault, NodeFault, NodeStatus},
+    action::{MessageFault, NodeFault, NodeStatus},
     base::{KeyId, MessageId, NodeId, OperationId, PartitionId, SimTime},
     lab::{EventCategory, EventLine, Narrator, Timeline},
     sim::{EventKind, Fact, OperationOutcome},
@@ -81,7 +81,7 @@ impl DiagramBuilder<'_> {
         self.add_open_intervals();
         for message in timeline.simulation().messages() {
             if let Some(arrow) = self.open.get(&message.id) {
-                self.chart.arrows[*arrow].relevance = MessageRelevance::Relevant;
+                self.chart.arrows[*arrow].is_idle_gossip = false;
             }
         }
         let mut chart = self.chart;
@@ -100,11 +100,10 @@ impl DiagramBuilder<'_> {
         match &fact.kind {
             &EventKind::Sent { message, from, to, kind, carries, arrives, .. } => {
                 let value = carries.and_then(|write| self.narrator.value(write));
-                let relevance =
-                    if kind.is_gossip() { MessageRelevance::IdleGossip } else { MessageRelevance::Relevant };
                 self.open.insert(message, self.chart.arrows.len());
-                let (sent, held, ended) = (now, None, None);
-                let arrow = MessageArrow { from, to, kind, value, sent, arrives, held, ended, relevance };
+                let (sent, held, ended, is_idle_gossip) = (now, None, None, kind.is_gossip());
+                let arrow =
+                    MessageArrow { from, to, kind, value, sent, arrives, held, ended, is_idle_gossip };
                 self.chart.arrows.push(arrow);
             }
             EventKind::Delivered { message, to, .. } => {
@@ -115,24 +114,18 @@ impl DiagramBuilder<'_> {
                 let arrow = self.end_message(*message, DeliveryOutcome::Dropped(*reason), now);
                 // The narrator has no line for a lost message without new data.
                 if let Some(arrow) = arrow.filter(|_| self.narrator.line(fact).is_some()) {
-                    self.chart.arrows[arrow].relevance = MessageRelevance::Relevant;
+                    self.chart.arrows[arrow].is_idle_gossip = false;
                 }
             }
             EventKind::MessageFault { message, fault, .. } => {
                 self.apply_message_fault(*message, *fault, now.at);
             }
-            EventKind::Asked { op, client, node, action, .. } => {
-                let is_read = **action == KeyOperation::Read;
-                self.calls.insert(*op, self.chart.calls.len());
-                self.chart.calls.push(DiagramOperation {
-                    op: *op,
-                    client: *client,
-                    node: *node,
-                    what: if is_read { DiagramOperationKind::Read } else { DiagramOperationKind::Write },
-                    asked: now,
-                    redirected: Vec::new(),
-                    answered: None,
-                });
+            &EventKind::Asked { op, client, node, ref action, .. } => {
+                self.calls.insert(op, self.chart.calls.len());
+                let (what, redirected) = (action.kind(), Vec::new());
+                let call =
+                    DiagramOperation { op, client, node, what, asked: now, redirected, answered: None };
+                self.chart.calls.push(call);
             }
             EventKind::Accepted { op, version, .. } => {
                 self.written.insert(*op, version.value.to_string());
@@ -230,7 +223,7 @@ impl DiagramBuilder<'_> {
     /// The message delivered in this step brought the replica new data.
     fn mark_relevant(&mut self, step: u64, node: NodeId) {
         if let Some((_, _, arrow)) = self.last_delivery.filter(|last| (last.0, last.1) == (step, node)) {
-            self.chart.arrows[arrow].relevance = MessageRelevance::Relevant;
+            self.chart.arrows[arrow].is_idle_gossip = false;
         }
     }
 

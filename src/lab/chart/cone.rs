@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use crate::base::{ClientId, NodeId};
 
-use super::diagram::{DeliveryOutcome, DiagramOperation, MessageArrow, SpaceTimeDiagram};
+use super::diagram::{DiagramOperation, MessageArrow, SpaceTimeDiagram};
 
 /// For each lane: the last position of the causal past, and the first of the causal future.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -75,8 +75,7 @@ impl CausalCone {
 
     /// A message belongs to the past if its arrival does, to the future if its sending does.
     pub fn message_relation(&self, arrow: &MessageArrow) -> CausalRelation {
-        let arrived = arrow.ended.filter(|(_, outcome)| *outcome == DeliveryOutcome::Delivered);
-        let arrival = arrived.map(|(at, _)| (LaneId::Node(arrow.to), at.order));
+        let arrival = arrow.delivered().map(|at| (LaneId::Node(arrow.to), at.order));
         self.relation((LaneId::Node(arrow.from), arrow.sent.order), arrival)
     }
 
@@ -101,7 +100,7 @@ fn edges(chart: &SpaceTimeDiagram) -> Vec<(LanePoint, LanePoint)> {
     use LaneId::{Client, Node};
     let mut edges = Vec::new();
     for arrow in &chart.arrows {
-        if let Some((arrived, DeliveryOutcome::Delivered)) = arrow.ended {
+        if let Some(arrived) = arrow.delivered() {
             edges.push(((Node(arrow.from), arrow.sent.order), (Node(arrow.to), arrived.order)));
         }
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::{
-    action::NodeStatus,
+    action::{NodeStatus, OperationKind},
     base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimTime, WriteId},
     check::WriteRecord,
     data::CausalOrder,
@@ -66,14 +66,14 @@ pub struct MessageArrow {
     pub held: Option<SimTime>,
     /// `None` if it was still on its way at the end of the known part.
     pub ended: Option<(OrderedTime, DeliveryOutcome)>,
-    pub relevance: MessageRelevance,
+    /// Gossip that brings no new data is not drawn. It still counts for the causal order.
+    pub is_idle_gossip: bool,
 }
 
-/// Gossip that brings no new data is not drawn. It still counts for the causal order.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum MessageRelevance {
-    Relevant,
-    IdleGossip,
+impl MessageArrow {
+    pub(super) fn delivered(&self) -> Option<OrderedTime> {
+        self.ended.filter(|(_, outcome)| *outcome == DeliveryOutcome::Delivered).map(|(at, _)| at)
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -88,7 +88,7 @@ pub struct DiagramOperation {
     pub client: ClientId,
     /// The replica that the client asked.
     pub node: NodeId,
-    pub what: DiagramOperationKind,
+    pub what: OperationKind,
     pub asked: OrderedTime,
     /// The replicas that took the request over, in this order.
     pub redirected: Vec<(NodeId, OrderedTime)>,
@@ -100,12 +100,6 @@ impl DiagramOperation {
     pub(super) fn contact(&self) -> NodeId {
         self.redirected.last().map_or(self.node, |(node, _)| *node)
     }
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum DiagramOperationKind {
-    Read,
-    Write,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -161,7 +155,7 @@ impl SpaceTimeDiagram {
                 (message.from, message.to, message.arrives) == (arrow.from, arrow.to, arrow.arrives)
             };
             if arrow.ended.is_none() && moving.iter().any(same) {
-                arrow.relevance = MessageRelevance::Relevant;
+                arrow.is_idle_gossip = false;
             }
             arrow.held = arrow.held.filter(|since| *since <= now);
         }
@@ -204,8 +198,7 @@ impl SpaceTimeDiagram {
         let events = self.events.iter().filter(move |event| event.node == node);
         let events = events.map(|event| OrderedTime { order: event.order, at: event.at.at });
         let messages = self.arrows.iter().flat_map(move |arrow| {
-            let arrived = arrow.ended.filter(|(_, outcome)| *outcome == DeliveryOutcome::Delivered);
-            let arrived = arrived.filter(|_| arrow.to == node).map(|(at, _)| at);
+            let arrived = arrow.delivered().filter(|_| arrow.to == node);
             Some(arrow.sent).filter(|_| arrow.from == node).into_iter().chain(arrived)
         });
         events.chain(messages)

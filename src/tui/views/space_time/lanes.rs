@@ -6,12 +6,13 @@ use std::ops::Range;
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
+    action::OperationKind,
     base::{NodeId, SimDuration, SimTime},
     lab::{
         EventCategory, Snapshot,
         chart::{
-            CausalCone, CausalRelation, DiagramEvent, DiagramOperation, DiagramOperationKind, FaultInterval,
-            FaultIntervalKind, SpaceTimeDiagram,
+            CausalCone, CausalRelation, DiagramEvent, DiagramOperation, FaultInterval, FaultIntervalKind,
+            SpaceTimeDiagram,
         },
     },
     sim::NodeStatus,
@@ -213,8 +214,8 @@ fn draw_operation(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>, call: &Diag
         paint.cell(Position::new(x, row), paint.glyphs.line.0, line);
     }
     let letter = match call.what {
-        DiagramOperationKind::Read => "r",
-        DiagramOperationKind::Write => "w",
+        OperationKind::Read => "r",
+        OperationKind::Write => "w",
     };
     paint.cell(Position::new(first, row), letter, bold(line));
     let Some(answer) = call.answered.as_ref().filter(|answer| answer.at.at <= ctx.chart.to) else { return };

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use crate::{
     base::SimDuration,
-    lab::chart::{CausalRelation, DeliveryOutcome, MessageArrow, MessageRelevance},
+    lab::chart::{CausalRelation, DeliveryOutcome, MessageArrow},
     protocol::MessageKind,
     terminal::{
         paint::{ColourRole, Painter, Position, Rect, Style, bold},
@@ -63,7 +63,7 @@ fn draw_arrivals(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
 }
 
 fn drawn_arrows<'a>(ctx: &DiagramContext<'a>) -> impl Iterator<Item = &'a MessageArrow> {
-    ctx.chart.arrows.iter().filter(|arrow| arrow.relevance == MessageRelevance::Relevant)
+    ctx.chart.arrows.iter().filter(|arrow| !arrow.is_idle_gossip)
 }
 
 fn relation(ctx: &DiagramContext<'_>, arrow: &MessageArrow) -> CausalRelation {
