@@ -130,10 +130,8 @@ impl Laboratory {
             self.steps_before_playhead = step;
             self.repeat_next_step();
         } else {
-            self.travel(|timeline| {
-                timeline.seek(RunPosition::default());
-                Ok(())
-            });
+            self.timeline.seek(RunPosition::default());
+            self.finish_travel();
             (self.steps_before_playhead, self.script.said) = (0, None);
             self.refresh_script_view();
         }
@@ -157,14 +155,12 @@ impl Laboratory {
         else {
             return false;
         };
-        self.travel(|timeline| {
-            if generation == timeline.generation() {
-                timeline.seek(at);
-            } else {
-                timeline.seek_time(at.at);
-            }
-            Ok(())
-        });
+        if generation == self.timeline.generation() {
+            self.timeline.seek(at);
+        } else {
+            self.timeline.seek_time(at.at);
+        }
+        self.finish_travel();
         self.steps_before_playhead = index + 1;
         self.script = view;
         self.follow_step_key();

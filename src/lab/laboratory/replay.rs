@@ -163,37 +163,25 @@ impl Laboratory {
 
     fn apply_rewrite(&mut self, rewrite: TimelineRewrite) {
         let was_in_past = self.timeline.is_in_past();
-        match rewrite.kind() {
-            RewriteKind::Switched { .. } => {
-                self.travel(|timeline| {
-                    timeline.replace_with(rewrite);
-                    Ok(())
-                });
-                return;
-            }
-            RewriteKind::Undone(_) if was_in_past => {
-                self.skip_passed_steps();
-                self.forget_future();
-            }
-            RewriteKind::Undone(_) | RewriteKind::Redone(_) => {}
+        if was_in_past && matches!(rewrite.kind(), RewriteKind::Undone(_)) {
+            self.skip_passed_steps();
+            self.forget_future();
         }
         self.cache.forget_past();
         match self.timeline.replace_with(rewrite) {
             RewriteKind::Undone(undone) => {
                 self.rewind_script(&undone);
                 let text = self.command_text(&undone.command);
-                self.notify(if was_in_past {
-                    StatusMessage::UndoneInThePast(text)
-                } else {
-                    StatusMessage::Undone(text)
-                });
+                let message =
+                    if was_in_past { StatusMessage::UndoneInThePast } else { StatusMessage::Undone };
+                self.notify(message(text));
             }
             RewriteKind::Redone(redone) => {
                 self.runner.redo_step(&redone);
                 self.refresh_script_view();
                 self.notify(StatusMessage::DoneAgain(self.command_text(&redone.command)));
             }
-            RewriteKind::Switched { .. } => {}
+            RewriteKind::Switched { .. } => self.finish_travel(),
         }
     }
 

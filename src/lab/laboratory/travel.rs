@@ -20,14 +20,17 @@ const MAX_STEPS_TO_VISIBLE: u64 = 20_000;
 
 impl Laboratory {
     pub(super) fn travel(&mut self, go: impl FnOnce(&mut Timeline) -> Result<(), CannotTravel>) {
-        self.run_until = None;
-        self.cache.forget_past();
-        let result = go(&mut self.timeline);
-        self.chosen_clock = ClockState::Stopped;
-        self.stop();
-        if let Err(why) = result {
+        if let Err(why) = go(&mut self.timeline) {
             self.notify(why);
         }
+        self.finish_travel();
+    }
+
+    /// The playhead has moved: the clock stops, and nothing is awaited any more.
+    pub(super) fn finish_travel(&mut self) {
+        self.run_until = None;
+        self.cache.forget_past();
+        self.pause();
         self.sync_script_position();
     }
 
@@ -68,8 +71,7 @@ impl Laboratory {
     pub(super) fn next_anomaly(&mut self) {
         let here = self.timeline.position().step;
         if let Some(at) = self.timeline.known_anomalies().after(here).map(|anomaly| anomaly.at) {
-            self.seek_anomaly(at);
-            return;
+            return self.seek_anomaly(at);
         }
         self.seek(self.timeline.end());
         if quiescence::is_quiescent(&self.timeline) {
