@@ -97,10 +97,8 @@ impl ActorHandle {
 
     /// Puts the state of the screen or the server into the journal of this run and of later ones.
     pub fn keep_state(&self, part: StatePart, state: &impl Serialize) {
-        drop(
-            self.messages
-                .send(ActorMessage::KeepState(part, serde_json::to_value(state).unwrap_or_default())),
-        );
+        let state = serde_json::to_value(state).unwrap_or_default();
+        drop(self.messages.send(ActorMessage::KeepState(part, state)));
     }
 
     /// Replays a journal in place of the present run, and continues its file. Snapshots show the progress.
@@ -160,7 +158,6 @@ struct Actor {
     /// Results are sent after the snapshot, because another thread may look there at once.
     answers: Vec<CallAnswer>,
     command_results: Vec<(Responder<()>, Result<(), CallError>)>,
-    snapshot_waiters: Vec<Responder<()>>,
     published: Instant,
     /// When the next snapshot must show the effect of calls.
     publish_due: Option<Instant>,
@@ -203,7 +200,6 @@ impl Actor {
             pending_calls: Vec::new(),
             answers: Vec::new(),
             command_results: Vec::new(),
-            snapshot_waiters: Vec::new(),
             published: now,
             publish_due: None,
             publish_interval: PUBLISH_INTERVAL,
@@ -217,7 +213,7 @@ impl Actor {
         mut messages: mpsc::UnboundedReceiver<ActorMessage>,
         publish: watch::Sender<Arc<Snapshot>>,
     ) {
-        let mut class = self.journal.class().follow();
+        let mut class = self.journal.class.follow();
         loop {
             let wake = self.wake_at();
             let asleep = async {
@@ -249,9 +245,9 @@ impl Actor {
                 }
             };
             self.run_for_callers();
-            let failure = self.journal.failure();
+            let failure = self.journal.failure.clone();
             self.journal.append(&mut self.laboratory);
-            let must_publish = must_publish || failure != self.journal.failure();
+            let must_publish = must_publish || failure != self.journal.failure;
             if must_publish || self.publish_due.is_some_and(|at| at <= wall()) {
                 self.publish(&publish);
             } else {
@@ -300,14 +296,13 @@ impl Actor {
         }
         let began = wall();
         self.measure_speed();
-        let (actual_speed, journal_failure) = (self.actual_speed, self.journal.failure());
+        let (actual_speed, journal_failure) = (self.actual_speed, self.journal.failure.clone());
         let snapshot = Snapshot { actual_speed, journal_failure, ..self.laboratory.snapshot() };
         publish.send_replace(Arc::new(snapshot));
         self.apply_clock_change();
         (self.published, self.publish_due) = (wall(), burst_end);
         // Most of the time must go into answers. Drawing the snapshot takes about as long as making it.
         self.publish_interval = PUBLISH_INTERVAL.max((self.published - began) * 4);
-        self.snapshot_waiters.drain(..).for_each(|responder| drop(responder.send(Ok(()))));
     }
 
     /// Returns true if the next snapshot must come at once. The answer to the request is in that snapshot.
@@ -344,11 +339,8 @@ impl Actor {
             ActorMessage::CopyCall(call, responder) => {
                 let writes = matches!(&call.operation, CopyOperation::OwnKey { action, .. } if *action != KeyOperation::Read);
                 let room = if writes { self.reserve_journal() } else { Ok(()) };
-                self.answers.push((
-                    responder,
-                    None,
-                    room.and_then(|()| self.laboratory.answer_from_copy(call)),
-                ));
+                let result = room.and_then(|()| self.laboratory.answer_from_copy(call));
+                self.answers.push((responder, None, result));
                 false
             }
             ActorMessage::Commands(commands, cause, responder) => {
@@ -358,7 +350,7 @@ impl Actor {
                 true
             }
             ActorMessage::FreshSnapshot(responder) => {
-                self.snapshot_waiters.push(responder);
+                self.command_results.push((responder, Ok(())));
                 true
             }
             ActorMessage::AppendJournal(responder) => {

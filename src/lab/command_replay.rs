@@ -60,12 +60,6 @@ pub(super) enum ReplayDelay {
     OutOfSteps,
 }
 
-impl RepeatedCommand {
-    fn is_applied(&self) -> bool {
-        matches!(self.result, RepeatResult::Applied(_))
-    }
-}
-
 impl CommandReplay {
     pub(super) fn new(run: Timeline) -> Self {
         let own_commands = run.log().len();
@@ -123,7 +117,8 @@ impl CommandReplay {
     pub(super) fn retain(&mut self, log: &[LoggedCommand], now: SimTime) {
         let pairs = self.repeated.iter().zip(log);
         let same = pairs.take_while(|(it, logged)| it.timed.original == **logged && it.at.at <= now).count();
-        if let Some(first) = self.repeated[same..].iter().find(|repeated| repeated.is_applied()) {
+        let is_applied = |repeated: &&RepeatedCommand| matches!(repeated.result, RepeatResult::Applied(_));
+        if let Some(first) = self.repeated[same..].iter().find(is_applied) {
             self.run.seek(first.at);
             self.run.truncate_future();
         }

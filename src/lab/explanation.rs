@@ -183,10 +183,7 @@ impl Narrator<'_> {
             let text = missing_write_text(story.node, story.traces.first()?, now, &names);
             Some((names.node(story.node), text))
         });
-        let step = |help: &Command| {
-            let step = as_step(simulation.scenario(), help)?;
-            Some(format!("`- {}`", step.strip_prefix('{')?.strip_suffix('}')?))
-        };
+        let step = |help: &Command| Some(format!("`- {}`", as_step(simulation.scenario(), help)?));
         let steps: Option<Vec<String>> = helps.iter().map(step).collect();
         let settings = simulation.settings();
         let lacks_repair = settings.leaderless().is_some() && settings.anti_entropy.is_none();

@@ -148,10 +148,6 @@ impl Laboratory {
         &self.timeline
     }
 
-    pub fn into_timeline(self) -> Timeline {
-        self.timeline
-    }
-
     /// The events after a step, newest first.
     pub fn events_after(&self, step: u64) -> Arc<[EventLine]> {
         events_since(&self.timeline, step)

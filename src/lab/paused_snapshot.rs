@@ -13,7 +13,10 @@ pub struct SnapshotSeries(SnapshotCache);
 impl SnapshotSeries {
     pub fn take(&mut self, timeline: &Timeline, focus: KeyId) -> Snapshot {
         self.0.forget_past();
-        snapshot(timeline, focus, &mut self.0)
+        let history = (timeline.history(), timeline.generation());
+        let verdicts =
+            ConsistencyChecker::default().verdicts(history, timeline.ledger(), timeline.simulation());
+        Snapshot { verdicts, ..Snapshot::of(timeline, focus, &mut self.0) }
     }
 }
 
@@ -27,15 +30,7 @@ pub fn paused_comparison(line: &Timeline, change: PresetChange, focus: KeyId) ->
 
 /// The instant at the playhead, with the clock stopped. `said` is the sentence that the preset's script says there.
 pub fn paused_snapshot(timeline: &Timeline, focus: KeyId, said: Option<LessonPrompt>) -> Snapshot {
-    let mut snapshot = snapshot(timeline, focus, &mut SnapshotCache::default());
+    let mut snapshot = SnapshotSeries::default().take(timeline, focus);
     snapshot.script.said = said;
     snapshot
-}
-
-fn snapshot(timeline: &Timeline, focus: KeyId, cache: &mut SnapshotCache) -> Snapshot {
-    let history = (timeline.history(), timeline.generation());
-    Snapshot {
-        verdicts: ConsistencyChecker::default().verdicts(history, timeline.ledger(), timeline.simulation()),
-        ..Snapshot::of(timeline, focus, cache)
-    }
 }

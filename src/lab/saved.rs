@@ -45,7 +45,11 @@ pub fn encode_session(
     if scenario.text.is_empty() {
         return Err("this run has no preset, so it cannot be saved".into());
     }
-    check_step_limit(log.len())?;
+    // Before thousands of lines are written in vain.
+    if let commands @ MAX_STEPS.. = log.len() {
+        let limit = format!("a preset has at most {MAX_STEPS} steps");
+        return Err(format!("this session has {commands} commands, but {limit}"));
+    }
     let mut encoder = ScriptEncoder::of(scenario);
     let mut steps = String::new();
     for logged in log {
@@ -67,17 +71,10 @@ pub fn encode_session(
     Ok(text)
 }
 
-/// Refuses a log that is too long for a preset, before thousands of lines are written in vain.
-fn check_step_limit(commands: usize) -> Result<(), String> {
-    if commands < MAX_STEPS {
-        return Ok(());
-    }
-    Err(format!("this session has {commands} commands, but a preset has at most {MAX_STEPS} steps"))
-}
-
-/// The step that gives a command, in one line of YAML; `None` if a preset cannot express it.
+/// The step that gives a command, in one line of YAML without its braces; `None` if a preset cannot express it.
 pub(super) fn as_step(scenario: &Scenario, command: &Command) -> Option<String> {
-    ScriptEncoder::of(scenario).step(command).map(|step| to_inline_yaml(&step))
+    let step = to_inline_yaml(&ScriptEncoder::of(scenario).step(command)?);
+    Some(step.strip_prefix('{')?.strip_suffix('}')?.to_owned())
 }
 
 /// The last line of a saved session marks its end.

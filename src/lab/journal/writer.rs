@@ -31,7 +31,7 @@ const END_INTERVAL: SimDuration = SimDuration::secs(1);
 pub struct JournalWriter {
     /// `None`: nothing is kept.
     folder: Option<JournalFolder>,
-    class: Arc<Classroom>,
+    pub(in crate::lab) class: Arc<Classroom>,
     /// The state of the screen and of the server.
     parts: BTreeMap<StatePart, Json>,
     /// The number of the laboratory's run.
@@ -43,8 +43,8 @@ pub struct JournalWriter {
     superseded: Option<JournalFile>,
     /// The journal that the laboratory is replaying.
     resuming: Option<(Arc<SavedRun>, JournalFile)>,
-    /// Why the journal lacks the last records.
-    failure: Option<Arc<str>>,
+    /// Why the journal lacks the last records: a warning for the user while a kill would lose something.
+    pub(in crate::lab) failure: Option<Arc<str>>,
 }
 
 /// What the journal of the present run says, with the records that wait for the disk.
@@ -68,15 +68,6 @@ struct RunJournal {
 impl JournalWriter {
     pub fn new(folder: Option<JournalFolder>, class: Arc<Classroom>) -> Self {
         Self { folder, class, ..Self::default() }
-    }
-
-    pub(in crate::lab) fn class(&self) -> &Classroom {
-        &self.class
-    }
-
-    /// A warning for the user while a kill would lose something.
-    pub(in crate::lab) fn failure(&self) -> Option<Arc<str>> {
-        self.failure.clone()
     }
 
     pub(in crate::lab) fn set_state(&mut self, part: StatePart, state: Json) {
@@ -105,8 +96,11 @@ impl JournalWriter {
     /// Appends everything that has changed.
     pub(in crate::lab) fn append(&mut self, laboratory: &mut Laboratory) {
         self.follow_run(laboratory);
-        let has_begun = !laboratory.timeline().log().is_empty() || laboratory.story_progress().has_begun();
-        if has_begun || self.class.state().present().next().is_some() {
+        let has_story = || !laboratory.story_progress().performed.is_empty();
+        if !laboratory.timeline().log().is_empty()
+            || has_story()
+            || self.class.state().present().next().is_some()
+        {
             self.begin(laboratory);
         }
         self.record(laboratory);
@@ -129,12 +123,12 @@ impl JournalWriter {
     /// Ends the journal if the laboratory has begun another run.
     fn follow_run(&mut self, laboratory: &Laboratory) {
         let resumed = self.resuming.take_if(|_| !laboratory.is_replaying());
-        if self.run == laboratory.run_number() {
+        if self.run == laboratory.run_number {
             return;
         }
         let ended = self.journal.take().and_then(|journal| journal.file).or(self.superseded.take());
         self.superseded = ended.filter(|_| laboratory.superseded_run() == Some(self.run));
-        self.run = laboratory.run_number();
+        self.run = laboratory.run_number;
         let scenario = laboratory.timeline().simulation().scenario();
         let Some((run, file)) = resumed.filter(|(run, _)| Arc::ptr_eq(&run.scenario, scenario)) else {
             return;

@@ -5,11 +5,6 @@ use crate::lab::{SavedRun, StatusMessage};
 use super::state::{JournalReplay, Laboratory, StoryProgress};
 
 impl Laboratory {
-    /// Counts the presets that were opened, and the attempts at a goal.
-    pub(in crate::lab) fn run_number(&self) -> u64 {
-        self.run_number
-    }
-
     pub(in crate::lab) fn is_replaying(&self) -> bool {
         self.replay.is_some()
     }

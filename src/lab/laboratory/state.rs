@@ -108,23 +108,18 @@ pub(super) struct JournalReplay {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(in crate::lab) struct StoryProgress {
     /// Each performed step, with the playhead after it.
-    pub(super) performed: Vec<(usize, RunPosition)>,
+    pub(in crate::lab) performed: Vec<(usize, RunPosition)>,
     pub(super) position: ScriptPosition,
     /// The user tries to reach the goal of the lesson.
     pub(super) is_attempt: bool,
-}
-
-impl StoryProgress {
-    pub(in crate::lab) fn has_begun(&self) -> bool {
-        !self.performed.is_empty()
-    }
 }
 
 #[derive(Debug)]
 pub struct Laboratory {
     pub(super) scenario: Arc<Scenario>,
     pub(super) timeline: Timeline,
-    pub(super) run_number: u64,
+    /// Counts the presets that were opened, and the attempts at a goal.
+    pub(in crate::lab) run_number: u64,
     pub(super) clock: ClockState,
     /// The last choice of the user. A stale read or the script can stop the clock without changing it.
     pub(super) chosen_clock: ClockState,

@@ -78,9 +78,7 @@ impl PresetWriter<'_> {
     fn line(&self, step: &ScheduleStep) -> Option<String> {
         match step {
             ScheduleStep::Pause(span) => Some(format!("pause: {}", to_inline_yaml(span))),
-            ScheduleStep::Do(command) => {
-                Some(as_step(self.cluster, command)?.strip_prefix('{')?.strip_suffix('}')?.to_owned())
-            }
+            ScheduleStep::Do(command) => as_step(self.cluster, command),
         }
     }
 
