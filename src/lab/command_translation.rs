@@ -8,15 +8,15 @@ use crate::{
     action::{CausalContext, Command, HealTarget, KeyOperation, SettingChange, WritePrecondition},
     base::{ClientId, KeyId, NodeId, PartitionId},
     net::{LinkSelector, PartitionShape},
-    scenario::Scenario,
+    scenario::ReplicaSpec,
     sentences::SkipReason,
     sim::Simulation,
 };
 
 /// The names of the old run, by their numbers.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct CommandTranslator {
-    scenario: Arc<Scenario>,
+    replicas: Vec<ReplicaSpec>,
     clients: Vec<Arc<str>>,
     keys: Vec<Arc<str>>,
     partitions: Vec<(Option<Arc<str>>, PartitionShape)>,
@@ -24,7 +24,7 @@ pub(super) struct CommandTranslator {
 
 impl CommandTranslator {
     pub(super) fn of(old: &Timeline) -> Self {
-        let scenario = Arc::clone(old.simulation().scenario());
+        let scenario = old.simulation().scenario();
         let mut clients: Vec<_> = scenario.clients.iter().map(|client| Arc::clone(&client.name)).collect();
         let (mut keys, mut partitions) = (scenario.keys.clone(), Vec::new());
         for logged in old.log() {
@@ -35,13 +35,13 @@ impl CommandTranslator {
                 _ => {}
             }
         }
-        Self { scenario, clients, keys, partitions }
+        Self { replicas: scenario.replicas.clone(), clients, keys, partitions }
     }
 
     /// The command that means the same at the present moment of `new`.
     pub(super) fn translate(&self, logged: &LoggedCommand, new: &Simulation) -> Result<Command, SkipReason> {
         let mut command = logged.command.clone();
-        let is_same_run = || new.position() == logged.at && new.scenario().replicas == self.scenario.replicas;
+        let is_same_run = || new.position() == logged.at && new.scenario().replicas == self.replicas;
         if names_an_event(&command) && !is_same_run() {
             return Err(SkipReason::OtherRun);
         }
@@ -64,7 +64,7 @@ impl CommandTranslator {
 
     fn translate_nodes(&self, nodes: Vec<&mut NodeId>, new: &Simulation) -> Result<(), SkipReason> {
         for node in nodes {
-            let name = &self.scenario.replicas[node.index()].name;
+            let name = &self.replicas[node.index()].name;
             *node = new.scenario().node_named(name).ok_or_else(|| unknown("replica", name))?;
         }
         Ok(())

@@ -39,7 +39,7 @@ pub(super) enum WaypointAction {
     End,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct ReloadPlan {
     pub(super) waypoints: Vec<Waypoint>,
     pub(super) translator: CommandTranslator,
@@ -58,16 +58,7 @@ pub(super) struct ReloadPlan {
 impl ReloadPlan {
     pub(super) fn new(mut waypoints: Vec<Waypoint>, translator: CommandTranslator) -> Self {
         waypoints.sort_by_key(|waypoint| waypoint.at.by_time());
-        Self {
-            waypoints,
-            translator,
-            passed: 0,
-            script_end: 0,
-            anchor: Default::default(),
-            playhead: Default::default(),
-            story_problems: Vec::new(),
-            skipped: Vec::new(),
-        }
+        Self { waypoints, translator, ..Self::default() }
     }
 
     /// The moment of the new run that stands for one of the old run.

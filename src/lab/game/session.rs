@@ -36,8 +36,9 @@ pub enum GameChoice {
     Cure(usize),
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) enum GameStage {
+    #[default]
     Levels,
     Briefing,
     /// At a turn, or at the end of the story.
@@ -60,7 +61,7 @@ pub(super) struct CureTrial {
     pub(super) search: Option<LevelSearch>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct GameSession {
     pub(super) levels: Vec<NamedLevel>,
     /// The index of the open level, or of the last one that was open.
@@ -82,18 +83,7 @@ impl GameSession {
     /// Begins with the list of levels, at the first one that is not solved.
     pub fn new(levels: Vec<NamedLevel>, progress: GameProgress) -> Self {
         let current = levels.iter().position(|level| progress.of(&level.name).is_none()).unwrap_or(0);
-        let (stage, positions) = (GameStage::Levels, Vec::new());
-        Self {
-            levels,
-            current,
-            stage,
-            start: None,
-            positions,
-            hints_shown: 0,
-            tried_cures: Vec::new(),
-            note: None,
-            progress,
-        }
+        Self { levels, current, progress, ..Self::default() }
     }
 
     /// Does nothing for a choice that the stage lacks. If the story went on, returns the time from which it did.
