@@ -3,8 +3,7 @@
 use std::{fmt::Write as _, sync::Arc};
 
 use super::{
-    defence::{prices, repeat_attack, with_cure},
-    position::GamePosition,
+    defence::{calm_prices, repeat_attack, with_cure},
     run::{GameRun, PlayedMove},
     search::{CHECK_BUDGET, LevelSearch},
     words::attack_text,
@@ -46,10 +45,8 @@ pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
 
 fn least_moves_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> {
     if let Some(unused) = (0..start.level.rules.len().max(1)).find(|rule| !search.offered.contains(rule)) {
-        return Some(format!(
-            "move {} of `allow` is possible at no turn; see its `at`, and `turns`",
-            unused + 1
-        ));
+        let number = unused + 1;
+        return Some(format!("move {number} of `allow` is possible at no turn; see its `at`, and `turns`"));
     }
     let (claimed, best) = (start.level.least_moves, search.wins.first());
     match best {
@@ -64,12 +61,8 @@ fn check_cures(start: &GameRun, search: &LevelSearch) -> Result<(), String> {
     if search.wins.is_empty() {
         return Err("no attack wins, so there is nothing to cure; remove `cures`".into());
     }
-    let cured: Vec<GameRun> = start
-        .level
-        .cures
-        .iter()
-        .map(|cure| with_cure(start, cure).map_err(|why| format!("{}: {why}", quoted(&cure.say))))
-        .collect::<Result<_, _>>()?;
+    let begin = |cure| with_cure(start, cure).map_err(|why| format!("{}: {why}", quoted(&cure.say)));
+    let cured: Vec<GameRun> = start.level.cures.iter().map(begin).collect::<Result<_, _>>()?;
     let beats_all = |moves: &&Vec<PlayedMove>| !cured.iter().any(|run| repeat_attack(run, moves).is_lost());
     let unstopped = search.wins.iter().find(beats_all);
     unstopped.map_or(Ok(()), |moves| Err(format!("no cure stops this attack. {}", way_text(start, moves))))
@@ -107,8 +100,7 @@ fn search_text(start: &GameRun, search: &LevelSearch) -> String {
 
 fn cure_lines(start: &GameRun, cured: &GameRun, search: &LevelSearch) -> Vec<String> {
     let stopped = search.wins.iter().filter(|moves| repeat_attack(cured, moves).is_lost()).count();
-    let [calm, cured_calm] = [start, cured].map(|run| GamePosition::end(run.clone()).run);
-    let price = prices(&calm, &cured_calm);
+    let price = calm_prices(start, cured);
     let mut lines = vec![
         format!("stops {stopped} of these {} attacks", search.wins.len()),
         format!("against it: {}", search_text(cured, &LevelSearch::of(cured, CHECK_BUDGET))),

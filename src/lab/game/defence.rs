@@ -74,19 +74,21 @@ fn find_turn(from: &GameRun, played: &PlayedMove) -> Option<(GameRun, UpcomingEv
     }
 }
 
+/// The [`prices`] of a cure without any move.
+pub(super) fn calm_prices(start: &GameRun, cured: &GameRun) -> Vec<String> {
+    prices(&GamePosition::end(start.clone()).run, &GamePosition::end(cured.clone()).run)
+}
+
 /// What got worse for the clients from one run to another, as parts of a sentence.
 pub(super) fn prices(before: &GameRun, after: &GameRun) -> Vec<String> {
     let mut prices = Vec::new();
-    for (kind, noun) in [(OperationKind::Write, "write"), (OperationKind::Read, "read")] {
+    for (kind, noun, lack) in [(OperationKind::Write, "write", "OK"), (OperationKind::Read, "read", "answer")]
+    {
         let [(old_failed, old_time), (failed, time)] = [before, after].map(|run| service(run, kind));
         if failed > old_failed {
-            let more = failed - old_failed;
-            let (verb, lack) =
-                (if more == 1 { "gets" } else { "get" }, if noun == "read" { "answer" } else { "OK" });
-            prices.push(format!(
-                "{} {verb} no {lack}",
-                pluralize(more, &format!("{}{noun}", if old_failed > 0 { "more " } else { "" }))
-            ));
+            let verb = if failed - old_failed == 1 { "gets" } else { "get" };
+            let noun = if old_failed > 0 { format!("more {noun}") } else { noun.to_owned() };
+            prices.push(format!("{} {verb} no {lack}", pluralize(failed - old_failed, &noun)));
         }
         if let (Some(old), Some(new)) = (old_time, time)
             && new > old

@@ -45,23 +45,18 @@ pub fn run_log(run: &GameRun) -> Vec<LogLine> {
         lines.extend(line);
     }
     steps.dedup();
-    let anomalies = steps.into_iter().flat_map(|step| anomaly_lines(timeline, step));
-    lines.extend(anomalies.map(|line| LogLine {
-        at: line.at,
-        kind: LogKind::Event(line.category),
+    for anomaly in steps.into_iter().flat_map(|step| anomaly_lines(timeline, step)) {
         // The reasons behind it are the debrief's.
-        text: plain(line.text.split(", and none will").next().unwrap_or_default()),
-    }));
-    lines.extend(run.said.iter().map(|(at, text)| LogLine {
-        at: *at,
-        kind: LogKind::Story,
-        text: text.to_string(),
-    }));
-    lines.extend(run.moves.iter().map(|played| LogLine {
-        at: played.at,
-        kind: LogKind::Move,
-        text: format!("Your move: {}", move_text(played.game_move, played.before.subject, run)),
-    }));
+        let text = plain(anomaly.text.split(", and none will").next().unwrap_or_default());
+        lines.push(LogLine { at: anomaly.at, kind: LogKind::Event(anomaly.category), text });
+    }
+    for (at, text) in &run.said {
+        lines.push(LogLine { at: *at, kind: LogKind::Story, text: text.to_string() });
+    }
+    for played in &run.moves {
+        let text = format!("Your move: {}", move_text(played.game_move, played.before.subject, run));
+        lines.push(LogLine { at: played.at, kind: LogKind::Move, text });
+    }
     // A stable sort: anomalies, sentences and moves follow the events of their step.
     lines.sort_by_key(|line| line.at.step);
     lines
@@ -122,11 +117,8 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
                 DropReason::Down => "that replica is down",
                 DropReason::InboxFull | DropReason::Expired => "that replica was frozen",
             };
-            format!(
-                "{} did not reach {}: {why}",
-                message_text((from, kind, carries), timeline),
-                names.node(to)
-            )
+            let message = message_text((from, kind, carries), timeline);
+            format!("{message} did not reach {}: {why}", names.node(to))
         }
         EventKind::Discarded { node, key, write, why, .. } => {
             let (node, key, value) = (names.node(node), names.key(key), write_value(write, timeline)?);
@@ -140,12 +132,10 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
         EventKind::Redirected { from, to, .. } => {
             format!("{} passed the request on to {}", names.node(from), names.node(to))
         }
-        EventKind::Replication { node, news: ReplicationEvent::BecameReplica { of: Some(of), .. } } => {
-            format!("{} takes its copies from {} now", names.node(node), names.node(of))
-        }
-        EventKind::Replication { node, news: ReplicationEvent::BecameReplica { of: None, .. } } => {
-            format!("{} is no longer the primary", names.node(node))
-        }
+        EventKind::Replication { node, news: ReplicationEvent::BecameReplica { of, .. } } => match of {
+            Some(of) => format!("{} takes its copies from {} now", names.node(node), names.node(of)),
+            None => format!("{} is no longer the primary", names.node(node)),
+        },
         EventKind::Replication { news: ReplicationEvent::Sql(_), .. } => plain(&told.text),
         EventKind::Replication { .. } => {
             let ends = [": term ", ", term ", " in term ", ", offset "].map(|detail| told.text.find(detail));
@@ -179,11 +169,9 @@ pub(super) fn turn_text(turn: &OpenTurn) -> String {
     let here = after.position();
     let text = format!("Next, at {}: {}.", here.at, subject_text(turn.upcoming.subject, &turn.after));
     let mut facts = after.journal().facts().filter(|fact| fact.at.step == here.step);
-    match facts
-        .find_map(|fact| event_line(fact, after))
-        .filter(|_| turn.upcoming.subject == TurnSubject::Timer)
-    {
-        Some(effect) => format!("{text} The log will say: \"{}\".", effect.text),
-        None => text,
+    let is_timer = turn.upcoming.subject == TurnSubject::Timer;
+    match facts.find_map(|fact| event_line(fact, after)) {
+        Some(effect) if is_timer => format!("{text} The log will say: \"{}\".", effect.text),
+        _ => text,
     }
 }

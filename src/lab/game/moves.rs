@@ -34,9 +34,8 @@ impl GameMove {
             for (index, replica) in replicas.iter().enumerate() {
                 let single = Self { replica: Some(*replica), ..plain };
                 if *kind == MoveKind::Cut {
-                    moves.extend(
-                        replicas[index + 1..].iter().map(|end| Self { other_end: Some(*end), ..single }),
-                    );
+                    let ends = &replicas[index + 1..];
+                    moves.extend(ends.iter().map(|end| Self { other_end: Some(*end), ..single }));
                 } else {
                     moves.push(single);
                 }

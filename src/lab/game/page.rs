@@ -65,11 +65,8 @@ impl GameSession {
                 None => String::new(),
                 Some(LevelRecord { moves: None, .. }) => "  [solved]".into(),
                 Some(LevelRecord { moves: Some(moves), cured }) => {
-                    format!(
-                        "  [won, {}{}]",
-                        pluralize(moves as u64, "move"),
-                        if cured { ", defended" } else { "" }
-                    )
+                    let defended = if cured { ", defended" } else { "" };
+                    format!("  [won, {}{defended}]", pluralize(moves as u64, "move"))
                 }
             };
             let level: &NamedLevel = &self.levels[index];
@@ -121,22 +118,18 @@ impl GameSession {
         if let Some(turn) = &position.turn {
             page.question = turn_text(turn);
             page.choices.push(("Let it happen".into(), GameChoice::Pass));
-            let offers = turn.offers.iter();
-            page.choices
-                .extend(offers.map(|it| (move_text(*it, turn.upcoming.subject, run), GameChoice::Move(*it))));
+            for &offer in &turn.offers {
+                page.choices.push((move_text(offer, turn.upcoming.subject, run), GameChoice::Move(offer)));
+            }
         } else if position.is_won() {
             page.outcome.push((TextTone::Success, win_text(run)));
             page.choices.push(("Why did that work?".into(), GameChoice::Debrief));
             page.choices.push(("Play this level again".into(), GameChoice::Begin));
             page.choices.push(self.onward());
         } else {
-            let text = if run.is_cut_off() {
-                "The story is too long and was cut off."
-            } else {
-                "The story is over."
-            };
-            page.outcome
-                .push((TextTone::Failure, format!("{text} {}", with_obstacle("You missed the goal", run))));
+            let ending = if run.is_cut_off() { "too long and was cut off" } else { "over" };
+            let text = format!("The story is {ending}. {}", with_obstacle("You missed the goal", run));
+            page.outcome.push((TextTone::Failure, text));
             page.choices.push(("Try again".into(), GameChoice::Begin));
             page.choices.push(("I say that it cannot be done".into(), GameChoice::ClaimImpossible));
         }
@@ -155,12 +148,8 @@ impl GameSession {
             None => (TextTone::Aside, format!("Your attack: {}", attack_text(run))),
         });
         page.text.extend(level.debrief.lines().map(|line| (TextTone::Plain, line.to_owned())));
-        page.text.extend(
-            level
-                .never_promised
-                .iter()
-                .map(|text| (TextTone::Goal, format!("This system never promised {text}"))),
-        );
+        let never_promised = |text| (TextTone::Goal, format!("This system never promised {text}"));
+        page.text.extend(level.never_promised.iter().map(never_promised));
         page.text.extend(level.source.iter().map(|text| (TextTone::Aside, format!("Source: {text}"))));
         if proof.is_none() && !level.cures.is_empty() {
             page.choices.push(("Change sides: stop your own attack".into(), GameChoice::CureMenu));
@@ -170,10 +159,9 @@ impl GameSession {
     }
 
     fn onward(&self) -> (String, GameChoice) {
-        match self.levels.get(self.current + 1) {
-            Some(next) => {
-                (format!("Next level: {}", next.scenario.title), GameChoice::Level(self.current + 1))
-            }
+        let next = self.current + 1;
+        match self.levels.get(next) {
+            Some(level) => (format!("Next level: {}", level.scenario.title), GameChoice::Level(next)),
             None => ("Back to the list of levels".into(), GameChoice::Levels),
         }
     }
@@ -184,21 +172,18 @@ impl GameSession {
             let mark = if self.tried_cures.contains(&index) { " [tried]" } else { "" };
             (format!("{}{mark}", cure.say), GameChoice::Cure(index))
         };
+        let task = "Now the machines are yours. Change one setting so that the same attack fails.";
+        let untried = (0..won.level.cures.len()).find(|cure| !self.tried_cures.contains(cure));
         GamePage {
             text: vec![
-                (
-                    TextTone::Goal,
-                    "Now the machines are yours. Change one setting so that the same attack fails.".into(),
-                ),
+                (TextTone::Goal, task.into()),
                 (TextTone::Plain, format!("The attacker's goal: {}", won.level.goal)),
                 (TextTone::Aside, format!("The attack: {}", attack_text(won))),
             ],
             run: None,
             question: "Which setting?".into(),
             choices: cures.map(entry).collect(),
-            first_choice: (0..won.level.cures.len())
-                .find(|cure| !self.tried_cures.contains(cure))
-                .unwrap_or(0),
+            first_choice: untried.unwrap_or(0),
             ..self.level_page(won)
         }
     }
@@ -216,11 +201,8 @@ impl GameSession {
             return page;
         };
         let mut verdict = vec![with_obstacle("The attack fails", &trial.end.run)];
-        match won.moves.len() - trial.end.run.moves.len() {
-            0 => {}
-            missing => {
-                verdict.push(format!("{} could not be made any more.", pluralize(missing as u64, "move")));
-            }
+        if let missing @ 1.. = won.moves.len() - trial.end.run.moves.len() {
+            verdict.push(format!("{} could not be made any more.", pluralize(missing as u64, "move")));
         }
         if search.is_proof() {
             verdict.push("Every other attack that this level allows fails, too.".into());
@@ -241,8 +223,8 @@ fn with_obstacle(sentence: &str, run: &GameRun) -> String {
 }
 
 fn win_text(run: &GameRun) -> String {
-    let (moves, won) =
-        (run.moves.len(), format!("You won with {}.", pluralize(run.moves.len() as u64, "move")));
+    let moves = run.moves.len();
+    let won = format!("You won with {}.", pluralize(moves as u64, "move"));
     match run.level.least_moves {
         Some(least) if least < moves => format!("{won} It can be done with {least}."),
         Some(1) if moves == 1 => won,
@@ -253,12 +235,8 @@ fn win_text(run: &GameRun) -> String {
 
 /// The measured prices, then the author's.
 fn price_text(trial: &CureTrial, stated: Option<&str>) -> String {
-    let under_attack: Vec<&str> = trial
-        .attack_prices
-        .iter()
-        .filter(|price| !trial.calm_prices.contains(price))
-        .map(String::as_str)
-        .collect();
+    let mut under_attack = trial.attack_prices.clone();
+    under_attack.retain(|price| !trial.calm_prices.contains(price));
     let measured =
         [("Without any attack", trial.calm_prices.join(", ")), ("Under attack", under_attack.join(", "))];
     let measured = measured.iter().filter(|(_, prices)| !prices.is_empty());

@@ -62,11 +62,8 @@ impl GamePosition {
 
     /// Lets the upcoming event happen.
     #[must_use]
-    pub fn pass(mut self) -> Self {
-        match self.turn.take() {
-            Some(turn) => Self::next(*turn.after),
-            None => self,
-        }
+    pub fn pass(self) -> Self {
+        if let Some(turn) = self.turn { Self::next(*turn.after) } else { self }
     }
 
     /// The position after a move; the same one if the move is not on offer.
@@ -82,11 +79,8 @@ impl GamePosition {
 
     /// Lets all remaining turns pass.
     #[must_use]
-    pub fn finish(mut self) -> Self {
-        match self.turn.take() {
-            Some(turn) => Self::end(*turn.after),
-            None => self,
-        }
+    pub fn finish(self) -> Self {
+        if let Some(turn) = self.turn { Self::end(*turn.after) } else { self }
     }
 
     pub fn is_won(&self) -> bool {

@@ -119,16 +119,13 @@ impl GameRun {
     }
 
     fn step_within(&mut self, limit: SimTime) -> StepOutcome {
-        match self.perform_step(limit) {
-            StepOutcome::Happened(event) if !self.level.turns.contains(&event.kind) => {
-                StepOutcome::Background
-            }
-            StepOutcome::Happened(event) => {
-                self.passed.push(event.subject);
-                StepOutcome::Happened(event)
-            }
-            other => other,
+        let outcome = self.perform_step(limit);
+        let StepOutcome::Happened(event) = outcome else { return outcome };
+        if !self.level.turns.contains(&event.kind) {
+            return StepOutcome::Background;
         }
+        self.passed.push(event.subject);
+        outcome
     }
 
     fn perform_step(&mut self, limit: SimTime) -> StepOutcome {
@@ -201,20 +198,19 @@ impl GameRun {
     pub(super) fn make(&mut self, game_move: GameMove, before: UpcomingEvent) {
         let Some(commands) = self.commands(game_move, before) else { return };
         let (at, repetition) = (self.timeline.position(), self.repetition(before.subject));
-        let played = PlayedMove { at, before, repetition, game_move };
-        self.moves.push(played);
+        self.moves.push(PlayedMove { at, before, repetition, game_move });
         self.owes_event = !matches!(before.subject, TurnSubject::Step(_));
         for command in commands {
             let is_release = matches!(command, Command::Message { fault: MessageFault::Deliver, .. });
             drop(self.timeline.apply(command, CommandSource::Key(PLAYER.into())));
             if is_release {
                 // The message arrives before the story goes on.
-                self.timeline.advance_to(played.at.at);
+                self.timeline.advance_to(at.at);
             }
         }
         self.forget_overtaken_ending();
-        let rule = &self.level.rules[played.game_move.rule];
-        let ending = || played.game_move.ending(rule.kind, self.timeline.simulation());
-        self.endings.extend(rule.duration.and_then(|span| Some((played.at.at + span, ending()?))));
+        let rule = &self.level.rules[game_move.rule];
+        let ending = || game_move.ending(rule.kind, self.timeline.simulation());
+        self.endings.extend(rule.duration.and_then(|span| Some((at.at + span, ending()?))));
     }
 }

@@ -6,7 +6,7 @@
 //! ```
 
 use super::{
-    defence::{prices, repeat_attack, with_cure},
+    defence::{calm_prices, prices, repeat_attack, with_cure},
     levels::NamedLevel,
     moves::GameMove,
     position::GamePosition,
@@ -121,7 +121,7 @@ impl GameSession {
             GameChoice::ClaimImpossible if is_playing => self.judge_claim(),
             GameChoice::Debrief if is_won => self.stage = GameStage::Debrief(None),
             GameChoice::CureMenu if is_won => self.stage = GameStage::CureMenu,
-            GameChoice::Cure(index) if is_won => return self.try_cure(index).then_some(SimTime::ZERO),
+            GameChoice::Cure(index) if is_won => return self.try_cure(index),
             _ => {}
         }
         None
@@ -168,33 +168,27 @@ impl GameSession {
         }
         self.note = Some(match search.wins.first() {
             Some(moves) => {
-                format!(
-                    "It can be done. The search found a way with {}.",
-                    pluralize(moves.len() as u64, "move")
-                )
+                let moves = pluralize(moves.len() as u64, "move");
+                format!("It can be done. The search found a way with {moves}.")
             }
             None => "This level is too large for a quick search. `laggard check` searches longer.".into(),
         });
     }
 
-    /// False if the cure cannot be tried.
-    fn try_cure(&mut self, index: usize) -> bool {
-        let (Some(start), Some(won)) = (&self.start, self.positions.last()) else { return false };
-        let Some(cure) = start.level.cures.get(index) else { return false };
-        let Ok(cured) = with_cure(start, cure)
-            .map_err(|why| self.note = Some(format!("This setting cannot be used: {why}.")))
-        else {
-            return false;
-        };
+    /// The time from which the story went on; `None` if the cure cannot be tried.
+    fn try_cure(&mut self, index: usize) -> Option<SimTime> {
+        let (start, won) = (self.start.as_ref()?, self.positions.last()?);
+        let cured = with_cure(start, start.level.cures.get(index)?);
+        let cured =
+            cured.map_err(|why| self.note = Some(format!("This setting cannot be used: {why}."))).ok()?;
         let end = repeat_attack(&cured, &won.run.moves);
         if end.run.is_cut_off() {
             self.note = Some("With this setting the story is too long to be played to its end.".into());
-            return false;
+            return None;
         }
-        let [calm, cured_calm] = [start, &cured].map(|run| repeat_attack(run, &[]).run);
         let trial = CureTrial {
             cure: index,
-            calm_prices: prices(&calm, &cured_calm),
+            calm_prices: calm_prices(start, &cured),
             attack_prices: prices(&won.run, &end.run),
             search: (!end.is_won()).then(|| LevelSearch::of(&cured, SCREEN_BUDGET)),
             end,
@@ -202,6 +196,6 @@ impl GameSession {
         self.record(LevelRecord { moves: Some(won.run.moves.len()), cured: !trial.end.is_won() });
         self.tried_cures.push(index);
         self.stage = GameStage::CureResult(Box::new(trial));
-        true
+        Some(SimTime::ZERO)
     }
 }

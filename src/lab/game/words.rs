@@ -126,9 +126,8 @@ pub(super) fn move_text(game_move: GameMove, subject: TurnSubject, run: &GameRun
         [game_move.replica, game_move.other_end].map(|node| node.map_or("", |node| names.node(node)));
     let MoveRule { kind, duration, amount, text, .. } = &run.level.rules[game_move.rule];
     if let Some(text) = text {
-        return text
-            .replacen("{}", if kind.hits_replicas() { replica } else { receiver }, 1)
-            .replace("{}", other_end);
+        let first = if kind.hits_replicas() { replica } else { receiver };
+        return text.replacen("{}", first, 1).replace("{}", other_end);
     }
     let span = span_text(SimDuration(amount.unsigned_abs()));
     let text = match kind {
@@ -199,11 +198,8 @@ pub(super) fn obstacle_text(goal: &Condition, timeline: &Timeline) -> Option<Str
 pub(super) fn attack_text(run: &GameRun) -> String {
     let sentence = |played: &PlayedMove| {
         let (subject, at) = (played.before.subject, played.at.at);
-        format!(
-            "At {at}, before {}: {}.",
-            subject_text(subject, run),
-            move_text(played.game_move, subject, run)
-        )
+        let game_move = move_text(played.game_move, subject, run);
+        format!("At {at}, before {}: {game_move}.", subject_text(subject, run))
     };
     run.moves.iter().map(sentence).collect::<Vec<_>>().join(" ")
 }
