@@ -63,13 +63,11 @@ pub enum OverwriteReason {
     LogOrder(&'static str),
     /// One client wrote twice, and the replicas could not tell.
     SameClient,
-    Concurrent {
-        equal_stamps: bool,
-    },
+    /// Neither write knew of the other.
+    Concurrent { equal_stamps: bool },
     /// The dropped write came later by the order of cause and effect.
-    Later {
-        equal_stamps: bool,
-    },
+    Later { equal_stamps: bool },
+    /// No write gave way to another one.
     Same,
 }
 

@@ -15,27 +15,17 @@ use super::{partitions::partition_name, sql::order_text};
 #[derive(Debug)]
 pub enum ReplicaFinding<'a> {
     /// The key is on these replicas.
-    NoCopy {
-        owners: Vec<NodeId>,
-    },
+    NoCopy { owners: Vec<NodeId> },
     /// Two replicas hold writes that the other has not seen.
-    Conflict {
-        here: &'a Version,
-        other: NodeId,
-        there: &'a Version,
-    },
+    Conflict { here: &'a Version, other: NodeId, there: &'a Version },
     /// It lost its disk, and has this status.
     LostDisk(NodeStatus),
-    Stale {
-        versions: u64,
-        time: SimDuration,
-    },
+    /// It is this many versions behind, and has been stale for this time.
+    Stale { versions: u64, time: SimDuration },
+    /// It misses no acknowledged write that can still come.
     Fresh,
     /// It is what the cluster calls its leader; a later one was promoted after it.
-    Leader {
-        role: &'static str,
-        later: Option<NodeId>,
-    },
+    Leader { role: &'static str, later: Option<NodeId> },
 }
 
 impl ReplicaFinding<'_> {
@@ -220,11 +210,7 @@ pub fn prevention_lines(tried: &[(&str, PreventionEffect)]) -> Vec<String> {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DeliveryEffect {
     /// What its replica shows of a key would change.
-    Changes {
-        key: KeyId,
-        from: String,
-        to: String,
-    },
+    Changes { key: KeyId, from: String, to: String },
     /// These acknowledged writes would be lost.
     Loses(Vec<String>),
     /// Every replica of every key would hold the same.
@@ -233,6 +219,7 @@ pub enum DeliveryEffect {
     Answers(String),
     /// It would be kept as a hint for a replica that cannot be reached.
     KeptFor(NodeId),
+    /// Its replica is down, so it would be dropped.
     FindsDown(NodeId),
     /// For its replica to thaw, or for an earlier write.
     Waits,

@@ -10,25 +10,14 @@ pub const LUCK_OFFER: &str = "%: when was it decided? I try other luck";
 /// `total` counts all runs, `runs` those from one moment. `since` is the first moment, unless that is the beginning.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LuckFinding {
-    Trying {
-        total: u32,
-    },
+    /// The survey is not complete yet.
+    Trying { total: u32 },
     /// The anomaly returned in every run.
-    Always {
-        runs: u32,
-        since: Option<SimTime>,
-    },
+    Always { runs: u32, since: Option<SimTime> },
     /// With the runs in which it returned from before that step, and from after it.
-    TurningPoint {
-        at: RunPosition,
-        returns: (u32, u32),
-        runs: u32,
-        since: Option<SimTime>,
-    },
-    NoSingleStep {
-        runs: u32,
-        since: Option<SimTime>,
-    },
+    TurningPoint { at: RunPosition, returns: (u32, u32), runs: u32, since: Option<SimTime> },
+    /// Luck matters, but no single step made the anomaly clearly more likely.
+    NoSingleStep { runs: u32, since: Option<SimTime> },
     /// The same luck did not bring it back.
     Unrepeatable,
 }

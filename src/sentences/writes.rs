@@ -21,44 +21,28 @@ pub enum WriteFinding {
     /// The preset gave it.
     Initial,
     /// A replica accepted it.
-    Written {
-        client: ClientId,
-        node: NodeId,
-        at: SimTime,
-    },
+    Written { client: ClientId, node: NodeId, at: SimTime },
     /// `None`: the client still waits.
-    Answer {
-        client: ClientId,
-        node: NodeId,
-        answer: Option<(OperationOutcome, SimTime)>,
-    },
+    Answer { client: ClientId, node: NodeId, answer: Option<(OperationOutcome, SimTime)> },
+    /// It reached these replicas at these times.
     Stored(Vec<(NodeId, SimTime)>),
     /// The first read that returned it.
-    Read {
-        client: ClientId,
-        node: NodeId,
-        at: SimTime,
-        later_reads: u64,
-    },
+    Read { client: ClientId, node: NodeId, at: SimTime, later_reads: u64 },
+    /// These replicas gave it up at these times, for the same reason.
     Ended(WriteEnding, Vec<(NodeId, SimTime)>),
     /// Another client sent the write that replaced it, and had not read it. That write may have been sent first.
-    Unseen {
-        client: ClientId,
-        version: Arc<Version>,
-        sent: SimTime,
-        was_overtaken: bool,
-    },
+    Unseen { client: ClientId, version: Arc<Version>, sent: SimTime, was_overtaken: bool },
+    /// These replicas show it.
     Shown(Vec<NodeId>),
-    Beside {
-        node: NodeId,
-        sibling: Arc<Version>,
-    },
+    /// This replica shows a concurrent write, too.
+    Beside { node: NodeId, sibling: Arc<Version> },
     /// These replicas keep it behind a winner.
     Hidden(Vec<NodeId>),
     /// These replicas have applied it to their counter or set.
     Merged(Vec<NodeId>),
     /// These SQL servers have it in their log, and do not show it yet.
     Logged(Vec<NodeId>),
+    /// No replica has it, not even in a log.
     HeldNowhere,
 }
 

@@ -22,17 +22,11 @@ pub(super) struct UpcomingEvent {
 pub(super) enum TurnSubject {
     /// The index of a step of the script.
     Step(usize),
-    Arrival {
-        from: NodeId,
-        to: NodeId,
-        kind: MessageKind,
-        carries: Option<WriteId>,
-    },
+    /// A message reaches a replica.
+    Arrival { from: NodeId, to: NodeId, kind: MessageKind, carries: Option<WriteId> },
     /// The request of a client reaches the primary.
-    Request {
-        op: OperationId,
-        to: NodeId,
-    },
+    Request { op: OperationId, to: NodeId },
+    /// A replica acts without a message.
     Timer,
 }
 
