@@ -4,7 +4,7 @@ use crate::{
     action::{
         ClientChange, ClientSpec, Command, ReplicationFactor, RoutingPolicy, SettingChange, WorkloadSwitch,
     },
-    base::describe_skew,
+    base::{NodeId, describe_skew},
     net::{
         DeliveryOrder,
         LinkChange::{Delay, Duplicate, Loss, Order},
@@ -78,6 +78,7 @@ fn client_text(change: &ClientChange, names: &DisplayNames) -> String {
 
 /// A setting with its new value.
 pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
+    let name = |node: NodeId| &*scenario.replicas[node.index()].name;
     match setting {
         SettingChange::LatencyPercent(percent) => format!("latency ×{}", ratio(*percent)),
         SettingChange::Copies(ReplicationFactor::InAll(n)) => format!("N = {n}"),
@@ -93,14 +94,10 @@ pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
         SettingChange::Timeout(timeout) => format!("timeout {timeout}"),
         SettingChange::Protocol(rule) => rule.describe().into(),
         SettingChange::Apply { standby, delay } => {
-            let name = standby.map_or("every replica", |node| &scenario.replicas[node.index()].name);
-            format!("apply delay of {name}: {delay}")
+            format!("apply delay of {}: {delay}", standby.map_or("every replica", name))
         }
         SettingChange::StandbyNames(names) => {
-            format!(
-                "synchronous_standby_names = '{}'",
-                names.text(|node| &scenario.replicas[node.index()].name)
-            )
+            format!("synchronous_standby_names = '{}'", names.text(name))
         }
         SettingChange::MinReplicas(count) => format!("min replicas {count}"),
         SettingChange::MaxLag(lag) => format!("max lag {lag}"),

@@ -144,12 +144,8 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             format!("{node} may not serve {client} yet ({guarantee}): the request waits")
         }
         SessionMoved { client, from, to } => {
-            format!(
-                "session of {}: {} is down, {} serves it now",
-                names.client(*client),
-                name(from),
-                name(to)
-            )
+            let (client, from, to) = (names.client(*client), name(from), name(to));
+            format!("session of {client}: {from} is down, {to} serves it now")
         }
         Discarded { node, write: gone, why, instead, .. } => {
             let (node, gone, others) = (name(node), write(gone), ctx.others);

@@ -115,16 +115,13 @@ pub const FRESH_READ: &str = "That read missed no write that was acknowledged be
 
 /// The fewest commands that repair a replica, and the time from then on; no command: time alone does.
 pub fn repair_text(repair: Option<(&[Command], SimDuration)>, names: &DisplayNames) -> String {
-    match repair {
-        None => "What will fix it: only a new write; nothing else that was tried does.".into(),
-        Some(([], after)) => format!("What will fix it: time alone, in {after}."),
-        Some((commands, SimDuration::ZERO)) => {
-            format!("What will fix it: {}.", commands_text(commands, names))
-        }
-        Some((commands, after)) => {
-            format!("What will fix it: {}; then it takes {after}.", commands_text(commands, names))
-        }
-    }
+    let fix = match repair {
+        None => "only a new write; nothing else that was tried does".into(),
+        Some(([], after)) => format!("time alone, in {after}"),
+        Some((commands, SimDuration::ZERO)) => commands_text(commands, names),
+        Some((commands, after)) => format!("{}; then it takes {after}", commands_text(commands, names)),
+    };
+    format!("What will fix it: {fix}.")
 }
 
 /// Commands that a user can give to repair replicas.

@@ -22,30 +22,21 @@ pub fn request_text(operation: &RunOperation, names: &DisplayNames) -> String {
         Some([]) | None => String::new(),
         Some(onward) => format!("; redirected to {}", names.nodes(onward).join(" ")),
     };
-    format!(
-        "{} asked {first} at {} to {}{argument}, key {}, level {level} ({required} must answer){onward}.",
-        names.client(*client),
-        invoked.at.at,
-        act.verb(),
-        names.key(*key),
-    )
+    let (client, at, verb, key) = (names.client(*client), invoked.at.at, act.verb(), names.key(*key));
+    let level = format!("level {level} ({required} must answer)");
+    format!("{client} asked {first} at {at} to {verb}{argument}, key {key}, {level}{onward}.")
 }
 
 pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
     let RunOperation { coordinator, asked, answered, answer, returned, act, contacts, .. } = operation;
-    let coordinator = coordinator.map_or_else(
-        || "no coordinator is known".to_owned(),
-        |node| format!("{} coordinated", names.node(node)),
-    );
+    let coordinator = coordinator.map(|node| format!("{} coordinated", names.node(node)));
+    let coordinator = coordinator.as_deref().unwrap_or("no coordinator is known");
     let list = |nodes: &[_]| if nodes.is_empty() { "none".into() } else { names.nodes(nodes).join(" ") };
     let by = if returned.is_some() { "in time" } else { "so far" };
-    let result = answer.as_ref().map_or_else(
-        || "no answer yet".to_owned(),
-        |outcome| {
-            let replica = contacts.last().map_or("?", |node| names.node(*node));
-            outcome_text(outcome, (replica, act.kind()), names).with_code()
-        },
-    );
+    let replica = contacts.last().map_or("?", |node| names.node(*node));
+    let result =
+        answer.as_ref().map(|outcome| outcome_text(outcome, (replica, act.kind()), names).with_code());
+    let result = result.as_deref().unwrap_or("no answer yet");
     let when = returned.map_or_else(String::new, |returned| {
         format!(" at {} (after {})", returned.at.at, returned.at.at.since(operation.invoked.at.at))
     });
@@ -60,11 +51,8 @@ pub fn standing_text(operation: &RunOperation) -> Option<String> {
                 [] => String::new(),
                 some => format!(": it misses {}", join_or_nothing(some.iter(), ", ")),
             };
-            format!(
-                "STALE by {}{missing}; the first of it was acknowledged at {}.",
-                pluralize(staleness.versions, "version"),
-                staleness.since
-            )
+            let (versions, since) = (pluralize(staleness.versions, "version"), staleness.since);
+            format!("STALE by {versions}{missing}; the first of it was acknowledged at {since}.")
         }
         Standing::Fresh => "Fresh: it misses nothing that was acknowledged before it began.".into(),
         Standing::Refused => "It failed, and nothing was done.".into(),

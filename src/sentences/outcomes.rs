@@ -50,10 +50,10 @@ pub fn outcome_text(
     (replica, operation): (&str, OperationKind),
     names: &DisplayNames,
 ) -> OutcomeText {
-    let text = |label: &str, reason: String, advice: &str| OutcomeText {
-        label: label.to_owned(),
+    let text = |label: &str, reason, advice: &str| OutcomeText {
+        label: label.into(),
         reason,
-        advice: advice.to_owned(),
+        advice: advice.into(),
     };
     let unknown = unknown_outcome_advice(operation);
     let mariadb_code = |code: u16| match sql_dialect(names) {
@@ -78,23 +78,17 @@ pub fn outcome_text(
             format!("{replica} needs {required} good replicas and has {good}"),
             "Heal the cluster, or let the primary write with fewer replicas.",
         ),
-        NotPrimary { primary } if operation == Read => text(
-            "not primary",
-            format!("{replica} may not answer this read, and no primary got it"),
-            &primary.map_or("Wait until there is a primary.".into(), |it| {
-                format!("Ask the primary: ?at={}", names.node(it))
-            }),
-        ),
-        NotPrimary { primary: Some(primary) } => {
-            let primary = names.node(*primary);
-            let reason = format!("{replica} takes no writes; the primary it knows is {primary}");
-            text("READONLY", reason, &format!("Ask the primary: ?at={primary}"))
+        NotPrimary { primary } => {
+            let primary = primary.map(|primary| names.node(primary));
+            let ask = primary.map(|primary| format!("Ask the primary: ?at={primary}"));
+            let advice = ask.as_deref().unwrap_or("Wait until there is a primary.");
+            let (label, reason) = match (operation, primary) {
+                (Read, _) => ("not primary", "may not answer this read, and no primary got it".into()),
+                (Write, Some(it)) => ("READONLY", format!("takes no writes; the primary it knows is {it}")),
+                (Write, None) => ("READONLY", "takes no writes, and knows no primary".into()),
+            };
+            text(label, format!("{replica} {reason}"), advice)
         }
-        NotPrimary { primary: None } => text(
-            "READONLY",
-            format!("{replica} takes no writes, and knows no primary"),
-            "Wait until there is a primary.",
-        ),
         ReadOnly { primary } => text(
             "READONLY",
             format!("{} is read-only and refuses all writes", names.node(*primary)),

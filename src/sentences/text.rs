@@ -2,7 +2,11 @@
 
 use std::fmt::Display;
 
-use crate::{action::SessionGuarantee, data::KeyState, terminal::paint::clip};
+use crate::{
+    action::SessionGuarantee,
+    data::{KeyState, Version},
+    terminal::paint::clip,
+};
 
 /// `read your writes`.
 pub fn guarantee_text(guarantee: SessionGuarantee) -> String {
@@ -16,10 +20,12 @@ pub fn values_text(held: &KeyState) -> String {
 
 /// The same with the names of their writes: `jam (w1) + fig (w2)`.
 pub fn versions_text(held: &KeyState) -> String {
-    join_or_nothing(
-        held.versions().iter().map(|version| format!("{} ({})", brief(&version.value), version.id)),
-        " + ",
-    )
+    join_or_nothing(held.versions().iter().map(|version| version_text(version)), " + ")
+}
+
+/// `jam (w1)`.
+pub(super) fn version_text(version: &Version) -> String {
+    format!("{} ({})", brief(&version.value), version.id)
 }
 
 /// A value, cut so that a long one leaves room for the sentence.

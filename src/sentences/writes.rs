@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{outcomes::outcome_text, text::brief};
+use super::{outcomes::outcome_text, text::version_text};
 use crate::{
     action::OperationKind,
     base::{ClientId, NodeId, SimTime},
@@ -130,11 +130,6 @@ impl WriteEnding {
             Self::DiskLost => format!("{places} lost it with the disk."),
         }
     }
-}
-
-/// `jam (w1)`.
-fn version_text(version: &Version) -> String {
-    format!("{} ({})", brief(&version.value), version.id)
 }
 
 /// `ams (0.10s), lon (0.20s)`.
