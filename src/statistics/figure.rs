@@ -1,7 +1,11 @@
 //! The columns of a table over many runs: how each is computed, named and printed.
 
-use super::run_figures::RunCount;
+use super::run_figures::RunCount::{
+    self, BrokenGuarantees, CutOff, Diverged, FailedSteps, LostWrites, Messages, PrimaryReads, Reads,
+    Refused, SplitBrain, StaleReads, StrandedWrites, TimedOut, Writes,
+};
 use crate::{action::OperationKind, base::SimDuration};
+use FigureFormula::{Latency, Ratio, Share, ShareOfRuns};
 
 /// A value with its 95 % confidence interval. Shares are fractions of 1; times are in nanoseconds.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
@@ -33,7 +37,7 @@ pub(super) enum FigureFormula {
     Latency(OperationKind, u64),
 }
 
-const OPERATIONS: &[RunCount] = &[RunCount::Reads, RunCount::Writes, RunCount::Refused, RunCount::TimedOut];
+const OPERATIONS: &[RunCount] = &[Reads, Writes, Refused, TimedOut];
 
 const fn figure(name: &'static str, heading: [&'static str; 2], formula: FigureFormula) -> Figure {
     Figure { name, heading, formula }
@@ -41,53 +45,38 @@ const fn figure(name: &'static str, heading: [&'static str; 2], formula: FigureF
 
 impl Figure {
     /// What goes wrong with data.
-    pub const ANOMALIES: [Self; 6] = {
-        use FigureFormula::{Share, ShareOfRuns};
-        [
-            figure("stale_reads", ["stale", "reads"], Share(RunCount::StaleReads, &[RunCount::Reads])),
-            figure(
-                "broken_guarantees",
-                ["broken", "guarantees"],
-                Share(RunCount::BrokenGuarantees, OPERATIONS),
-            ),
-            figure("lost_writes", ["lost", "writes"], Share(RunCount::LostWrites, &[RunCount::Writes])),
-            figure(
-                "stranded_writes",
-                ["stranded", "writes"],
-                Share(RunCount::StrandedWrites, &[RunCount::Writes]),
-            ),
-            figure("split_brain", ["split", "brain"], ShareOfRuns(RunCount::SplitBrain)),
-            figure("diverged", ["ends", "diverged"], ShareOfRuns(RunCount::Diverged)),
-        ]
-    };
+    pub const ANOMALIES: [Self; 6] = [
+        figure("stale_reads", ["stale", "reads"], Share(StaleReads, &[Reads])),
+        figure("broken_guarantees", ["broken", "guarantees"], Share(BrokenGuarantees, OPERATIONS)),
+        figure("lost_writes", ["lost", "writes"], Share(LostWrites, &[Writes])),
+        figure("stranded_writes", ["stranded", "writes"], Share(StrandedWrites, &[Writes])),
+        figure("split_brain", ["split", "brain"], ShareOfRuns(SplitBrain)),
+        figure("diverged", ["ends", "diverged"], ShareOfRuns(Diverged)),
+    ];
 
     /// Operations that end with an error.
     pub(super) const ERRORS: [Self; 2] = [
-        figure("refused", ["", "refused"], FigureFormula::Share(RunCount::Refused, OPERATIONS)),
-        figure("timed_out", ["timed", "out"], FigureFormula::Share(RunCount::TimedOut, OPERATIONS)),
+        figure("refused", ["", "refused"], Share(Refused, OPERATIONS)),
+        figure("timed_out", ["timed", "out"], Share(TimedOut, OPERATIONS)),
     ];
 
-    pub const MESSAGES: Self =
-        figure("messages", ["messages", "per op"], FigureFormula::Ratio(RunCount::Messages, OPERATIONS));
+    pub const MESSAGES: Self = figure("messages", ["messages", "per op"], Ratio(Messages, OPERATIONS));
 
     const LATENCIES: [Self; 4] = [
-        figure("read_median", ["read", "median"], FigureFormula::Latency(OperationKind::Read, 50)),
-        figure("read_p99", ["read", "p99"], FigureFormula::Latency(OperationKind::Read, 99)),
-        figure("write_median", ["write", "median"], FigureFormula::Latency(OperationKind::Write, 50)),
-        figure("write_p99", ["write", "p99"], FigureFormula::Latency(OperationKind::Write, 99)),
+        figure("read_median", ["read", "median"], Latency(OperationKind::Read, 50)),
+        figure("read_p99", ["read", "p99"], Latency(OperationKind::Read, 99)),
+        figure("write_median", ["write", "median"], Latency(OperationKind::Write, 50)),
+        figure("write_p99", ["write", "p99"], Latency(OperationKind::Write, 99)),
     ];
 
     /// The run did not follow its script.
     pub(super) const DEVIATIONS: [Self; 2] = [
-        figure("failed_steps", ["a step", "fails"], FigureFormula::ShareOfRuns(RunCount::FailedSteps)),
-        figure("cut_off", ["run is", "cut off"], FigureFormula::ShareOfRuns(RunCount::CutOff)),
+        figure("failed_steps", ["a step", "fails"], ShareOfRuns(FailedSteps)),
+        figure("cut_off", ["run is", "cut off"], ShareOfRuns(CutOff)),
     ];
 
-    const PRIMARY_READS: Self = figure(
-        "primary_reads",
-        ["reads at", "primary"],
-        FigureFormula::Share(RunCount::PrimaryReads, &[RunCount::Reads]),
-    );
+    const PRIMARY_READS: Self =
+        figure("primary_reads", ["reads at", "primary"], Share(PrimaryReads, &[Reads]));
 
     /// All figures, in the order of a table.
     pub fn all() -> impl Iterator<Item = Self> {
@@ -98,8 +87,8 @@ impl Figure {
     /// The counts behind [`Self::ANOMALIES`], and those behind the errors.
     pub(super) fn harmful_counts() -> [Vec<RunCount>; 2] {
         let count = |figure: &Self| match figure.formula {
-            FigureFormula::Share(count, _) | FigureFormula::ShareOfRuns(count) => Some(count),
-            FigureFormula::Ratio(..) | FigureFormula::Latency(..) => None,
+            Share(count, _) | ShareOfRuns(count) => Some(count),
+            Ratio(..) | Latency(..) => None,
         };
         [&Self::ANOMALIES[..], &Self::ERRORS].map(|figures| figures.iter().filter_map(count).collect())
     }
@@ -112,11 +101,11 @@ impl Figure {
     /// What 100 % of a share are; `None` for other figures.
     pub(super) fn base(self) -> Option<&'static str> {
         match self.formula {
-            FigureFormula::Share(_, [RunCount::Reads]) => Some("reads"),
-            FigureFormula::Share(_, [RunCount::Writes]) => Some("writes"),
-            FigureFormula::Share(..) => Some("operations"),
-            FigureFormula::ShareOfRuns(_) => Some("runs"),
-            FigureFormula::Ratio(..) | FigureFormula::Latency(..) => None,
+            Share(_, [Reads]) => Some("reads"),
+            Share(_, [Writes]) => Some("writes"),
+            Share(..) => Some("operations"),
+            ShareOfRuns(_) => Some("runs"),
+            Ratio(..) | Latency(..) => None,
         }
     }
 
@@ -125,12 +114,12 @@ impl Figure {
         let IntervalEstimate { value, low, high } = estimate;
         let margin = (value - low).max(high - value);
         match self.formula {
-            FigureFormula::Latency(..) if margin > 0.0 => {
+            Latency(..) if margin > 0.0 => {
                 let [value, margin] = [value, margin].map(SimDuration::from_nanos_f64);
                 format!("{value} ± {margin}")
             }
-            FigureFormula::Latency(..) => SimDuration::from_nanos_f64(value).to_string(),
-            FigureFormula::Ratio(..) => number_text(value, margin, ""),
+            Latency(..) => SimDuration::from_nanos_f64(value).to_string(),
+            Ratio(..) => number_text(value, margin, ""),
             _ if value == 0.0 => "0".into(),
             _ => number_text(value * 100.0, margin * 100.0, " %"),
         }

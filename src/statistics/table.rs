@@ -85,12 +85,8 @@ impl FigureTable {
         let notes =
             [list("0 in every run", &zero), list("The same in every line", &equal), cut.map(String::from)];
         let rows = lines.split_off(2);
-        Self {
-            heading: [lines[0].clone(), lines[1].clone()],
-            rows,
-            columns,
-            notes: notes.into_iter().flatten().collect(),
-        }
+        let heading = [lines[0].clone(), lines[1].clone()];
+        Self { heading, rows, columns, notes: notes.into_iter().flatten().collect() }
     }
 }
 
