@@ -150,33 +150,29 @@ impl ComparisonRun {
     }
 
     pub(super) fn snapshot(&mut self, line: &Timeline, focus: KeyId, clock: ClockState) -> Comparison {
-        let change = match &self.with {
-            CompareWith::Change(change) => Some(change.description.clone()),
-            CompareWith::Branch(_) | CompareWith::Setting(_) => None,
-        };
-        let kind = if let CompareWith::Branch(_) = self.with {
-            let fork_point = line.fork_point(self.replay.run.log(), self.replay.run.end());
-            ComparisonKind::Branch { fork_point, branch_end: self.end }
-        } else {
-            ComparisonKind::Changed {
-                change,
-                refused: self.replay.repeated().iter().filter_map(refusal).collect(),
+        let refused = self.replay.repeated().iter().filter_map(refusal).collect();
+        let kind = match &self.with {
+            CompareWith::Branch(_) => {
+                ComparisonKind::Branch { fork_point: self.fork_point(line), branch_end: self.end }
+            }
+            CompareWith::Setting(_) => ComparisonKind::Changed { change: None, refused },
+            CompareWith::Change(it) => {
+                ComparisonKind::Changed { change: Some(it.description.clone()), refused }
             }
         };
-        let waiting = self
-            .waits_until
-            .map_or(0, |_| line.applied_commands().saturating_sub(self.replay.repeated().len()));
-        Comparison {
-            other: Snapshot { clock, ..Snapshot::of(&self.replay.run, focus, &mut self.cache) },
-            kind,
-            waiting,
-        }
+        let missing = line.applied_commands().saturating_sub(self.replay.repeated().len());
+        let other = Snapshot { clock, ..Snapshot::of(&self.replay.run, focus, &mut self.cache) };
+        Comparison { other, kind, waiting: self.waits_until.map_or(0, |_| missing) }
+    }
+
+    fn fork_point(&self, line: &Timeline) -> RunPosition {
+        line.fork_point(self.replay.run.log(), self.replay.run.end())
     }
 
     /// Up to the fork point both runs stand at the same step, beyond it at the same time.
     fn follow_branch(&mut self, line: &Timeline, steps: &mut usize) -> bool {
         let here = line.position();
-        if here <= line.fork_point(self.replay.run.log(), self.replay.run.end()) {
+        if here <= self.fork_point(line) {
             self.replay.run.seek_within(here, steps)
         } else {
             self.replay.run.seek_time_within(here.at, steps)

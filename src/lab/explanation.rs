@@ -1,23 +1,26 @@
 //! The facts behind an explanation: how a replica stands, what the experiments found, and which steps a script lacks.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
 use crate::{
     action::Command,
-    base::{KeyId, MessageId, NodeId, OperationId},
+    base::{KeyId, NodeId, OperationId},
     check::{StalenessExplanation, explain},
     scenario::PresetChange,
     sentences::{
         FRESH_READ, PreventionEffect, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
         missing_write_text, prevention_lines, read_text, repair_text, standby_lines, stranded_text,
     },
-    sim::{EventKind, Fact, MessageView},
+    sim::{EventKind, Fact},
     statistics::CureRanking,
 };
 
 use super::{
-    diagnosis::{ChangeResult, DiagnosisResult, DiagnosisSubject, RepairPlan, TestedChange, effect},
-    freshness::find_conflicts,
+    Timeline,
+    diagnosis::{
+        ChangeResult, DeliveryPreviews, DiagnosisResult, DiagnosisSubject, RepairPlan, TestedChange, effect,
+    },
+    freshness::{VersionConflict, find_conflicts},
     narrate::{EventCategory, EventLine, Narrator},
     notification::StatusMessage,
     saved::as_step,
@@ -37,6 +40,15 @@ pub struct Explanation {
     /// The read that it is about.
     pub read: Option<OperationId>,
     pub is_about_anomaly: bool,
+}
+
+/// Tries each of the first messages on their way: what would it do if it arrived now?
+pub(super) fn preview_deliveries(timeline: &Timeline, focus: KeyId) -> DeliveryPreviews {
+    let (names, mut messages) = (timeline.simulation().names(), timeline.simulation().view().messages);
+    messages.retain(|message| !message.is_lost() && !message.is_blocked());
+    messages.sort_by_key(|message| (message.arrives, message.id));
+    let preview = |id| (id, delivery_text(&effect(timeline, id), focus, &names));
+    messages.iter().take(MAX_PREVIEWS).map(|message| preview(message.id)).collect()
 }
 
 impl Narrator<'_> {
@@ -110,51 +122,37 @@ impl Narrator<'_> {
         let (node, names) = (story.node, simulation.names());
         let owners: Vec<NodeId> = simulation.owners(story.key).collect();
         let conflicts = find_conflicts(self.timeline, story.key);
-        let mut findings = Vec::new();
+        let text = |finding: ReplicaFinding| finding.text((node, story.key), &names);
         if !owners.contains(&node) {
-            findings.push(ReplicaFinding::NoCopy { owners });
-        } else if let Some(Some(conflict)) = conflicts.get(node.index()) {
-            let (here, there) = (&conflict.here, &conflict.there);
-            findings.push(ReplicaFinding::Conflict { here, other: conflict.with, there });
-        } else if let Some(staleness) = &story.staleness {
-            let finding =
-                ReplicaFinding::Stale { versions: staleness.versions, time: now.since(staleness.since) };
-            let stranded = self.timeline.ledger().stranded_writes(simulation);
-            let missing = story.traces.iter().flat_map(|trace| {
-                let newest =
-                    simulation.newest_primary().filter(|_| stranded.iter().any(|it| it.id == trace.write));
-                let why = newest
-                    .map(|newest| format!("{} is stranded: {}.", trace.write, stranded_text(newest, &names)));
-                [missing_write_text(node, trace, now, &names)].into_iter().chain(why)
-            });
-            let findings = std::iter::once(finding).chain(story.lost_disk.map(ReplicaFinding::LostDisk));
-            let standby = simulation
-                .sql_view(node)
-                .map(|view| standby_lines(node, &view, simulation.newest_primary(), &names));
-            let findings = findings.map(|finding| finding.text((node, story.key), &names));
-            return findings.chain(missing).chain(standby.into_iter().flatten()).collect();
-        } else if let Some(status) = story.lost_disk {
-            findings.push(ReplicaFinding::LostDisk(status));
-        } else {
-            findings.push(ReplicaFinding::Fresh);
-            let leads = simulation.primaries().any(|primary| primary == node);
-            let role = simulation.settings().protocol.leader_role().filter(|_| leads);
-            let later = simulation.promoted_after(node);
-            findings.extend(role.map(|role| ReplicaFinding::Leader { role, later }));
+            return vec![text(ReplicaFinding::NoCopy { owners })];
         }
-        findings.iter().map(|finding| finding.text((node, story.key), &names)).collect()
-    }
-
-    /// Tries each of the first messages on their way: what would it do if it arrived now?
-    pub(super) fn preview_deliveries(self, focus: KeyId) -> BTreeMap<MessageId, String> {
-        let names = self.timeline.simulation().names();
-        let mut messages = self.timeline.simulation().view().messages;
-        messages.sort_by_key(|message| (message.arrives, message.id));
-        let can_arrive = |message: &&MessageView| !message.is_lost() && !message.is_blocked();
-        let preview = |message: &MessageView| {
-            (message.id, delivery_text(&effect(self.timeline, message.id), focus, &names))
+        if let Some(Some(VersionConflict { here, with, there })) = conflicts.get(node.index()) {
+            return vec![text(ReplicaFinding::Conflict { here, other: *with, there })];
+        }
+        let lost_disk = story.lost_disk.map(ReplicaFinding::LostDisk).map(text);
+        let Some(staleness) = &story.staleness else {
+            let leads = lost_disk.is_none() && simulation.primaries().any(|primary| primary == node);
+            let role = simulation.settings().protocol.leader_role().filter(|_| leads);
+            let leader =
+                role.map(|role| ReplicaFinding::Leader { role, later: simulation.promoted_after(node) });
+            let state = lost_disk.unwrap_or_else(|| text(ReplicaFinding::Fresh));
+            return [state].into_iter().chain(leader.map(text)).collect();
         };
-        messages.iter().filter(can_arrive).take(MAX_PREVIEWS).map(preview).collect()
+        let (versions, time) = (staleness.versions, now.since(staleness.since));
+        let mut lines = vec![text(ReplicaFinding::Stale { versions, time })];
+        lines.extend(lost_disk);
+        let (stranded, newest) =
+            (self.timeline.ledger().stranded_writes(simulation), simulation.newest_primary());
+        for trace in &story.traces {
+            lines.push(missing_write_text(node, trace, now, &names));
+            if let Some(newest) = newest.filter(|_| stranded.iter().any(|it| it.id == trace.write)) {
+                lines.push(format!("{} is stranded: {}.", trace.write, stranded_text(newest, &names)));
+            }
+        }
+        if let Some(view) = simulation.sql_view(node) {
+            lines.extend(standby_lines(node, &view, newest, &names));
+        }
+        lines
     }
 
     /// That replicas will differ for ever, and what would change that; `None` if they come to agree by themselves.

@@ -66,10 +66,9 @@ impl GoalAttempt {
         if scenario.allowed_actions.is_none() {
             return if self.allows_command(timeline) { Ok(()) } else { Err(StatusMessage::NoActionLeft) };
         }
-        commands
-            .iter()
-            .try_for_each(|command| check_command(scenario, command))
-            .map_err(StatusMessage::Forbidden)?;
+        for command in commands {
+            check_command(scenario, command).map_err(StatusMessage::Forbidden)?;
+        }
         match (commands.len(), self.goal.actions.saturating_sub(timeline.applied_commands())) {
             (needed, left) if needed <= left => Ok(()),
             (_, 0) => Err(StatusMessage::NoActionLeft),
@@ -139,11 +138,8 @@ fn play_solution(goal: &Goal, solved: &Arc<Scenario>, timeline: &mut Timeline) -
     let needed =
         if solved.allowed_actions.is_some() { commands().count() } else { timeline.applied_commands() };
     if needed > goal.actions {
-        return Err(format!(
-            "its `solution` needs {}, and it allows {}",
-            pluralize(needed as u64, "action"),
-            goal.actions
-        ));
+        let needed = pluralize(needed as u64, "action");
+        return Err(format!("its `solution` needs {needed}, and it allows {}", goal.actions));
     }
     Ok(())
 }

@@ -285,9 +285,8 @@ impl Laboratory {
     }
 
     fn give_commands(&mut self, commands: Vec<Command>, cause: &CommandSource) {
-        if let Some(Err(why)) =
-            self.goal_attempt.as_ref().map(|it| it.check_commands(&commands, &self.timeline))
-        {
+        let attempt = self.goal_attempt.as_ref();
+        if let Some(Err(why)) = attempt.map(|it| it.check_commands(&commands, &self.timeline)) {
             return self.notify(why);
         }
         if commands.iter().try_for_each(check_texts).is_err() {

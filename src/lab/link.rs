@@ -55,10 +55,8 @@ impl RunLink {
         for field in link.split_once('#').map_or("", |(_, fragment)| fragment).split('&') {
             let field = percent_decode_str(field).decode_utf8_lossy();
             let decode = |name: &str, text: &str| {
-                let bytes = URL_SAFE_NO_PAD.decode(text).ok();
-                bytes
-                    .and_then(|bytes| String::from_utf8(bytes).ok())
-                    .ok_or_else(|| LinkError::Damaged(name.into()))
+                let text = URL_SAFE_NO_PAD.decode(text).ok().and_then(|bytes| String::from_utf8(bytes).ok());
+                text.ok_or_else(|| LinkError::Damaged(name.into()))
             };
             match field.split_once('=').filter(|(name, _)| name.chars().all(|c| c.is_ascii_lowercase())) {
                 Some(("preset", text)) => parsed.preset = Some(decode("preset", text)?),

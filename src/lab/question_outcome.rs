@@ -14,12 +14,8 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
     let steps = snapshot.scenario.script.iter().enumerate().skip(after);
     let mut steps = steps.take_while(|(_, step)| !matches!(step.action, StepAction::Predict { .. }));
     if let Some((index, _)) = steps.find(|(_, step)| matches!(step.action, StepAction::Judge { .. })) {
-        let judged = snapshot
-            .script
-            .judged
-            .as_ref()
-            .filter(|(step, _)| *step == index && snapshot.script.next > index);
-        return judged.map(|(_, choice)| AnswerState::Known(choice.clone()));
+        let (step, choice) = snapshot.script.judged.as_ref()?;
+        return (*step == index && snapshot.script.next > index).then(|| AnswerState::Known(choice.clone()));
     }
     let Some((index, read, expected)) = answering_step(&snapshot.scenario.script, after) else {
         return Some(AnswerState::Unspecified);

@@ -24,10 +24,11 @@ use crate::{
 };
 
 use super::{
-    CannotTravel, ConditionLane, EventLine, Explanation, GoalAttempt, LessonPrompt, LoggedCommand, Narrator,
+    CannotTravel, ConditionLane, EventLine, Explanation, GoalAttempt, LessonPrompt, LoggedCommand,
     Notification, ReloadReport, ReplicaFreshness, Speed, StepFocus, TimePrecision, Timeline, ToldRead,
     chart::SpaceTimeDiagram,
     diagnosis::{DeliveryPreviews, LuckCurve, RepairPlan},
+    explanation::preview_deliveries,
     freshness::{find_conflicts, staleness, unconfirmed},
     snapshot_cache::{AnswerCache, SnapshotCache},
     step_focus::answering_step,
@@ -242,9 +243,7 @@ impl Snapshot {
             focus_changes: 0,
             convergence: on_demand(&run, move |run| ConvergenceStatus::of(run, focus)),
             preference: on_demand(&run, move |run| run.simulation().preference_list(focus)),
-            delivery_previews: on_demand(&run, move |timeline| {
-                Narrator { timeline }.preview_deliveries(focus)
-            }),
+            delivery_previews: on_demand(&run, move |run| preview_deliveries(run, focus)),
             losses: on_demand(&run, |run| run.ledger().losses(run.simulation())),
             tally: run.ledger().tally,
             operations: Arc::new(run.history().clone()),
@@ -290,9 +289,7 @@ impl Snapshot {
             focus,
             convergence: on_demand(run, move |run| ConvergenceStatus::of(run, focus)),
             preference: on_demand(run, move |run| run.simulation().preference_list(focus)),
-            delivery_previews: on_demand(run, move |timeline| {
-                Narrator { timeline }.preview_deliveries(focus)
-            }),
+            delivery_previews: on_demand(run, move |run| preview_deliveries(run, focus)),
             comparison: self.comparison.as_deref().map(compare).map(Arc::new),
             ..self.clone()
         }

@@ -22,9 +22,8 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
     for task in [AdminTask::Follow, AdminTask::Rewind, AdminTask::Copy] {
         let order = |node| Command::Admin(node, AdminOrder { primary: Some(primary), ..task.into() });
         let is_astray = |other: &NodeId| {
-            simulation
-                .sql_view(*other)
-                .is_some_and(|view| view.follows != Some(primary) || view.fault.is_some())
+            let view = simulation.sql_view(*other);
+            view.is_some_and(|view| view.follows != Some(primary) || view.fault.is_some())
         };
         let own: Vec<Command> = others().filter(|other| *other == node).map(order).collect();
         for orders in [own, others().filter(is_astray).map(order).collect(), others().map(order).collect()] {
@@ -53,8 +52,6 @@ fn resumptions(simulation: &Simulation, node: NodeId) -> impl Iterator<Item = Co
 fn best_standby(simulation: &Simulation) -> Option<NodeId> {
     let running = simulation.node_ids().filter(|node| simulation.status(*node) == NodeStatus::Up);
     let views = running.filter_map(|node| Some((simulation.sql_view(node)?, node)));
-    views
-        .filter(|(view, _)| view.role == SqlRole::Standby)
-        .max_by_key(|(view, _)| view.received)
-        .map(|(_, node)| node)
+    let standbys = views.filter(|(view, _)| view.role == SqlRole::Standby);
+    standbys.max_by_key(|(view, _)| view.received).map(|(_, node)| node)
 }

@@ -24,10 +24,8 @@ impl OperationCosts {
     pub(super) fn of(run: &Timeline) -> Option<Self> {
         let primary: NodeId = run.simulation().settings().sql()?.servers.initial_primary;
         let is_promotion = |fact: &Fact| {
-            matches!(
-                fact.kind,
-                EventKind::Replication { news: ReplicationEvent::Sql(SqlEvent::Promoted { .. }), .. }
-            )
+            let EventKind::Replication { news, .. } = fact.kind else { return false };
+            matches!(news, ReplicationEvent::Sql(SqlEvent::Promoted { .. }))
         };
         let is_ok =
             |operation: &&RunOperation| operation.answer.as_ref().is_some_and(OperationOutcome::is_ok);

@@ -207,12 +207,9 @@ impl RepairAttempt {
     /// Ready with the time until the goal was reached, or with `None` if the commands do not help.
     pub(super) fn advance(&mut self, goal: &RepairGoal, left: &mut u64) -> Poll<Option<SimDuration>> {
         loop {
-            let is_change = |fact: &Fact| {
-                fact.kind.changes_data()
-                    || matches!(
-                        fact.kind,
-                        EventKind::Purged { .. } | EventKind::Rejected { .. } | EventKind::Replication { .. }
-                    )
+            let is_change = |fact: &Fact| match fact.kind {
+                EventKind::Purged { .. } | EventKind::Rejected { .. } | EventKind::Replication { .. } => true,
+                _ => fact.kind.changes_data(),
             };
             let has_changed = self.steps == 0 || self.copy.facts.iter().any(is_change);
             if has_changed && goal.is_reached(&self.copy) {

@@ -139,12 +139,9 @@ impl WriteObserver {
 
     fn observe_operation(&mut self, fact: &Fact) {
         match &fact.kind {
-            EventKind::Asked { op, client, node, key, .. } if *key == self.version.key => {
-                let has_read = self.readers.get(client).copied();
-                self.open.insert(
-                    *op,
-                    ObservedRequest { op: *op, client: *client, node: *node, at: fact.at.at, has_read },
-                );
+            &EventKind::Asked { op, client, node, key, .. } if key == self.version.key => {
+                let has_read = self.readers.get(&client).copied();
+                self.open.insert(op, ObservedRequest { op, client, node, at: fact.at.at, has_read });
             }
             EventKind::Redirected { op, to, .. } => {
                 self.open.entry(*op).and_modify(|request| request.node = *to);
@@ -204,11 +201,8 @@ impl WriteObserver {
         let mut findings = match own {
             // A counter or a set does not keep its first version apart from the updates.
             None if is_merged => {
-                return WriteHistory {
-                    version: self.version,
-                    findings: vec![WriteFinding::Initial],
-                    subject: None,
-                };
+                let findings = vec![WriteFinding::Initial];
+                return WriteHistory { version: self.version, findings, subject: None };
             }
             None => vec![WriteFinding::Initial],
             Some((ObservedRequest { op, client, node, .. }, accepted)) => vec![

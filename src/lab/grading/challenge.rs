@@ -103,11 +103,8 @@ impl Challenge {
             Ok(steps) => {
                 let commands = steps.iter().filter_map(step_command).count();
                 let problem = self.check_moves(&steps).and_then(|()| self.play(steps, seed)).err();
-                (
-                    if problem.is_some() { GradeResult::Fail } else { GradeResult::Pass },
-                    Some(commands),
-                    problem,
-                )
+                let result = if problem.is_some() { GradeResult::Fail } else { GradeResult::Pass };
+                (result, Some(commands), problem)
             }
         };
         let (line, reason) = problem.map(|problem| (problem.line, problem.text)).unwrap_or_default();
@@ -116,15 +113,12 @@ impl Challenge {
 
     fn check_moves(&self, steps: &[ScriptStep]) -> Result<(), SubmissionProblem> {
         let moves = self.goal.actions;
-        if steps.iter().all(|step| step_command(step).is_none()) {
-            return Err(SubmissionProblem {
-                line: None,
-                text: "the script only waits; it needs a command".into(),
-            });
+        let commands: Vec<&ScriptStep> = steps.iter().filter(|step| step_command(step).is_some()).collect();
+        if commands.is_empty() {
+            let text = "the script only waits; it needs a command".into();
+            return Err(SubmissionProblem { line: None, text });
         }
-        let Some(extra) = steps.iter().filter(|step| step_command(step).is_some()).nth(moves) else {
-            return Ok(());
-        };
+        let Some(extra) = commands.get(moves) else { return Ok(()) };
         let text = format!("the challenge allows only {}", pluralize(moves as u64, "command"));
         Err(SubmissionProblem { line: Some(extra.line), text })
     }

@@ -129,9 +129,8 @@ impl SubmissionReader {
         let mut ignored = HARMLESS_IN_PLAY.map(|key| root.key("play").key(key)).to_vec();
         ignored.extend(HARMLESS_SECTIONS.iter().chain(&["script", "seed", "keys"]).map(|key| root.key(*key)));
         for section in file.document.keys_in_order(&root) {
-            if let Some(changed) =
-                first_difference((&self.document, &file.document), &root.key(section), &ignored)
-            {
+            let path = root.key(section);
+            if let Some(changed) = first_difference((&self.document, &file.document), &path, &ignored) {
                 let has = |document: &DocumentTree| document.source_text(&changed).is_some();
                 let text = match (has(&self.document), has(&file.document)) {
                     (true, true) => format!("`{changed}` differs from the challenge"),

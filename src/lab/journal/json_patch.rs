@@ -18,9 +18,9 @@ pub(super) fn diff(old: Option<&Json>, new: &Json, path: &mut Vec<String>, chang
             new.iter().for_each(|(name, value)| descend(name.clone(), old.get(name), value));
         }
         (Some(Json::Array(old)), Json::Array(new)) if old.len() <= new.len() => {
-            new.iter()
-                .enumerate()
-                .for_each(|(index, value)| descend(index.to_string(), old.get(index), value));
+            for (index, value) in new.iter().enumerate() {
+                descend(index.to_string(), old.get(index), value);
+            }
         }
         _ => changes.push((path.clone(), new.clone())),
     }

@@ -109,16 +109,14 @@ impl ActiveDiagnoses {
     }
 
     pub(super) fn explanation(&self, timeline: &Timeline) -> Explanation {
-        let narrator = Narrator { timeline };
-        let explain = |subject: &DiagnosisSubject, findings: &DiagnosisResult| match self.explained_read() {
-            Some(read) => narrator.read_explanation(&read, subject, findings),
-            None => narrator.explanation(subject, findings),
-        };
         let Some(subject) = self.subject(timeline) else { return Explanation::default() };
         let known = self.subject.as_ref().filter(|(_, about, _)| *about == subject);
         let untried = DiagnosisResult::default();
-        let mut explanation =
-            explain(&subject, known.map_or(&untried, |(.., diagnosis)| diagnosis.findings()));
+        let findings = known.map_or(&untried, |(.., diagnosis)| diagnosis.findings());
+        let mut explanation = match self.explained_read() {
+            Some(read) => Narrator { timeline }.read_explanation(&read, &subject, findings),
+            None => Narrator { timeline }.explanation(&subject, findings),
+        };
         if self.subject.is_none() {
             explanation.lines.push("Press Space to pause. Then I try what would help.".into());
         }

@@ -146,11 +146,8 @@ impl Laboratory {
             WaypointAction::FinishStep => plan.anchor = (*at, here),
             WaypointAction::Command(logged) => {
                 if let Err(why) = self.repeat_command(logged, &plan.translator) {
-                    plan.skipped.push(ReloadProblem::NotRepeated {
-                        command: logged.command.name(),
-                        at: at.at,
-                        why,
-                    });
+                    let command = logged.command.name();
+                    plan.skipped.push(ReloadProblem::NotRepeated { command, at: at.at, why });
                 }
                 // A command that the new run lacks is no step of it.
                 plan.anchor.0.step += u64::from(self.timeline.position() == here);
@@ -214,9 +211,8 @@ impl Laboratory {
             let replicas = view.replicas.into_iter().map(|replica| replica.name);
             (simulation.keys().to_vec(), clients.collect::<Vec<_>>(), replicas.collect::<Vec<_>>())
         });
-        self.track(
-            old.tracker.as_ref().filter(|_| names == old_names).map(|tracker| tracker.condition.clone()),
-        );
+        let tracker = old.tracker.as_ref().filter(|_| names == old_names);
+        self.track(tracker.map(|tracker| tracker.condition.clone()));
         let Some(awaited) = old.awaited_by_script() else { return self.set_clock(old.clock) };
         // The story was on its way to the next sentence. If the step is shorter now, it may be there.
         let is_step_done = self.runner.next() >= script_end;

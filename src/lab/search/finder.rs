@@ -201,9 +201,7 @@ impl ScriptSearch {
         let random = seed.stream(RandomPurpose::Prediction, [round.number, run]);
         let is_calm = round.number == 0 && run < RUNS_WITHOUT_FAULTS.min(round.runs / 4);
         let faults = if is_calm { &[] } else { &round.faults[..] };
-        Schedule {
-            seed: Seed(seed.0.wrapping_add(run)),
-            steps: self.generator.draw(random, faults, &round.commands),
-        }
+        let steps = self.generator.draw(random, faults, &round.commands);
+        Schedule { seed: Seed(seed.0.wrapping_add(run)), steps }
     }
 }

@@ -68,11 +68,8 @@ impl PresetWriter<'_> {
 
     fn head(&self, schedule: &Schedule) -> String {
         let title = to_inline_yaml(&format!("Found: {}", self.goal.name));
-        let about = to_inline_yaml(&format!(
-            "A search found this script. Its cluster is from: {}",
-            self.original.title
-        ));
-        format!("title: {title}\nabout: {about}\nseed: {}\n", schedule.seed.0)
+        let about = format!("A search found this script. Its cluster is from: {}", self.original.title);
+        format!("title: {title}\nabout: {}\nseed: {}\n", to_inline_yaml(&about), schedule.seed.0)
     }
 
     fn line(&self, step: &ScheduleStep) -> Option<String> {

@@ -169,19 +169,8 @@ impl<'a> ScheduleDraft<'a> {
         let keys = if random.below(2) == 0 { &generator.keys[..1] } else { &generator.keys[..] };
         let faults = faults.iter().copied().filter(|_| faults.len() == 1 || random.below(5) < 2).collect();
         let (reads, deletes) = ([0, 35, 50, 65][random.index(4)], [0, 0, 0, 30][random.index(4)]);
-        Self {
-            generator,
-            random,
-            clients,
-            keys,
-            nodes,
-            faults,
-            victim,
-            reads,
-            deletes,
-            writes: 0,
-            recoveries: Vec::new(),
-        }
+        let (writes, recoveries) = (0, Vec::new());
+        Self { generator, random, clients, keys, nodes, faults, victim, reads, deletes, writes, recoveries }
     }
 
     fn chance(&mut self, percent: u64) -> bool {
@@ -236,11 +225,8 @@ impl<'a> ScheduleDraft<'a> {
 
     fn fault(&mut self) -> Command {
         let index = self.random.index(self.faults.len());
-        let node = if self.faults[index] != FaultKind::Promote && self.chance(60) {
-            self.victim
-        } else {
-            self.node()
-        };
+        let hits_victim = self.faults[index] != FaultKind::Promote && self.chance(60);
+        let node = if hits_victim { self.victim } else { self.node() };
         let until = |fault, end| (Command::Fault(fault, node), Some(Command::Fault(end, node)));
         let (fault, recovery) = match self.faults[index] {
             FaultKind::Partition => (self.partition(node), Some(Command::Heal(HealTarget::All))),
