@@ -49,8 +49,8 @@ pub use conditions::{condition_text, step_text};
 pub use config::{config_text, ratio, setting_text};
 pub use events::{EventContext, OverwriteReason, event_text};
 pub use explanations::{
-    ChangeCost, DeliveryEffect, FRESH_READ, PreventionEffect, ReplicaFinding, commands_text, delivery_text,
-    endless_wait_text, missing_write_text, prevention_lines, read_text, repair_text,
+    ChangeCost, ChangeResult, DeliveryEffect, FRESH_READ, RepairPlan, ReplicaFinding, commands_text,
+    delivery_text, endless_wait_text, missing_write_text, prevention_lines, read_text, repair_text,
 };
 pub use luck::{LUCK_OFFER, LuckFinding, luck_heading, luck_text};
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};

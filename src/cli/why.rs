@@ -150,7 +150,7 @@ fn to_json(what: &str, timeline: &Timeline, findings: &DiagnosisResult, sentence
     let tried = findings.tried.iter().map(|TestedChange { change, result }| {
         let (result, cost) = match result {
             ChangeResult::Prevented(cost) => ("prevented", Some(cost)),
-            ChangeResult::Refused => ("refused", None),
+            ChangeResult::Refused | ChangeResult::RefusedOneOfTwo => ("refused", None),
             ChangeResult::Same => ("same", None),
         };
         let failed = cost.map(|cost| cost.failed);

@@ -30,17 +30,16 @@ use std::{collections::VecDeque, sync::Arc, task::Poll};
 
 use crate::{
     action::Command,
-    base::{MessageId, NodeId, SimDuration},
+    base::{MessageId, NodeId},
     scenario::PresetChange,
     statistics::CureRanking,
 };
 
 use super::{Timeline, freshness::find_conflicts};
-pub use crate::sentences::ChangeCost;
+pub use crate::sentences::{ChangeCost, ChangeResult, RepairPlan};
 use cure_trials::CureTrials;
 pub use luck_curve::{LuckCurve, LuckMoment};
 pub use luck_survey::LuckSurvey;
-pub use prevention::ChangeResult;
 use prevention::ChangedReplay;
 pub use repair_attempt::{BlindOverwrite, DiagnosisSubject};
 use repair_attempt::{MissingWrites, RepairAttempt, RepairGoal, SimulationFork};
@@ -50,17 +49,6 @@ pub use write_history::WriteHistory;
 
 /// The effects of messages if they arrived now, in words.
 pub type DeliveryPreviews = BTreeMap<MessageId, String>;
-
-/// How a replica comes to hold the writes that it misses.
-#[derive(Debug, Clone, PartialEq)]
-pub enum RepairPlan {
-    /// Without any command, after this time.
-    ByItself(SimDuration),
-    /// The smallest set of commands that helps, and the time until then.
-    Commands(Vec<Command>, SimDuration),
-    /// Only a new write would help.
-    Nothing,
-}
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct TestedChange {

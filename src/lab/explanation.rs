@@ -8,8 +8,8 @@ use crate::{
     check::{StalenessExplanation, explain},
     scenario::PresetChange,
     sentences::{
-        FRESH_READ, PreventionEffect, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
-        missing_write_text, prevention_lines, read_text, repair_text, standby_lines, stranded_text,
+        FRESH_READ, ReplicaFinding, commands_text, delivery_text, endless_wait_text, missing_write_text,
+        prevention_lines, read_text, repair_text, standby_lines, stranded_text,
     },
     sim::{EventKind, Fact},
     statistics::CureRanking,
@@ -70,19 +70,8 @@ impl Narrator<'_> {
             DiagnosisSubject::Overwrite(_) => Vec::new(),
         };
         let names = self.timeline.simulation().names();
-        lines.extend(findings.repair.as_ref().map(|repair| match repair {
-            RepairPlan::ByItself(after) => repair_text(Some((&[], *after)), &names),
-            RepairPlan::Commands(commands, after) => repair_text(Some((commands, *after)), &names),
-            RepairPlan::Nothing => repair_text(None, &names),
-        }));
-        let effect = |tried: &TestedChange| match tried.result {
-            ChangeResult::Prevented(cost) => PreventionEffect::Prevented(cost),
-            ChangeResult::Refused if findings.conflict_with.is_some() => PreventionEffect::RefusedOneOfTwo,
-            ChangeResult::Refused => PreventionEffect::Refused,
-            ChangeResult::Same => PreventionEffect::Nothing,
-        };
-        let tried: Vec<_> =
-            findings.tried.iter().map(|tried| (&*tried.change.description, effect(tried))).collect();
+        lines.extend(findings.repair.as_ref().map(|repair| repair_text(repair, &names)));
+        let tried: Vec<_> = findings.tried.iter().map(|it| (&*it.change.description, it.result)).collect();
         lines.extend(prevention_lines(&tried));
         lines.extend(findings.trying.as_ref().map(|change| format!("Trying: {change} …")));
         let prevented = |tried: &&TestedChange| matches!(tried.result, ChangeResult::Prevented(_));

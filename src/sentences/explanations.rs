@@ -113,13 +113,23 @@ pub fn read_text(event: &str, at: SimTime) -> String {
 /// Follows the line of a read that was not stale. Its replica may be.
 pub const FRESH_READ: &str = "That read missed no write that was acknowledged before it began.";
 
-/// The fewest commands that repair a replica, and the time from then on; no command: time alone does.
-pub fn repair_text(repair: Option<(&[Command], SimDuration)>, names: &DisplayNames) -> String {
+/// How a replica comes to hold the writes that it misses.
+#[derive(Debug, Clone, PartialEq)]
+pub enum RepairPlan {
+    /// Without any command, after this time.
+    ByItself(SimDuration),
+    /// The smallest set of commands that helps, and the time until then.
+    Commands(Vec<Command>, SimDuration),
+    /// Only a new write would help.
+    Nothing,
+}
+
+pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
     let fix = match repair {
-        None => "only a new write; nothing else that was tried does".into(),
-        Some(([], after)) => format!("time alone, in {after}"),
-        Some((commands, SimDuration::ZERO)) => commands_text(commands, names),
-        Some((commands, after)) => format!("{}; then it takes {after}", commands_text(commands, names)),
+        RepairPlan::Nothing => "only a new write; nothing else that was tried does".into(),
+        RepairPlan::ByItself(after) => format!("time alone, in {after}"),
+        RepairPlan::Commands(all, SimDuration::ZERO) => commands_text(all, names),
+        RepairPlan::Commands(all, after) => format!("{}; then it takes {after}", commands_text(all, names)),
     };
     format!("What will fix it: {fix}.")
 }
@@ -170,35 +180,36 @@ impl ChangeCost {
 
 /// What one change of the preset would have done.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum PreventionEffect {
+pub enum ChangeResult {
     Prevented(ChangeCost),
     /// Only because the operation itself would have failed.
     Refused,
     /// Only because one of two writes in conflict would have failed.
     RefusedOneOfTwo,
-    Nothing,
+    /// The same anomaly happens.
+    Same,
 }
 
 /// Changes of the preset by what each would have done.
-pub fn prevention_lines(tried: &[(&str, PreventionEffect)]) -> Vec<String> {
-    let line = |opening: &str, belongs: fn(PreventionEffect) -> bool| {
+pub fn prevention_lines(tried: &[(&str, ChangeResult)]) -> Vec<String> {
+    let line = |opening: &str, belongs: fn(ChangeResult) -> bool| {
         let texts =
             tried.iter().filter(|(_, effect)| belongs(*effect)).map(|(change, effect)| match effect {
-                PreventionEffect::Prevented(cost) => format!("{change}{}", cost.text()),
+                ChangeResult::Prevented(cost) => format!("{change}{}", cost.text()),
                 _ => (*change).to_owned(),
             });
         let texts: Vec<String> = texts.collect();
         (!texts.is_empty()).then(|| format!("{opening}: {}.", texts.join("; ")))
     };
     let lines = [
-        line("What would have prevented it", |effect| matches!(effect, PreventionEffect::Prevented(_))),
+        line("What would have prevented it", |effect| matches!(effect, ChangeResult::Prevented(_))),
         line("These would only have made the operation itself fail", |effect| {
-            effect == PreventionEffect::Refused
+            effect == ChangeResult::Refused
         }),
         line("These would only have made one of the two writes fail", |effect| {
-            effect == PreventionEffect::RefusedOneOfTwo
+            effect == ChangeResult::RefusedOneOfTwo
         }),
-        line("These would not have helped", |effect| effect == PreventionEffect::Nothing),
+        line("These would not have helped", |effect| effect == ChangeResult::Same),
     ];
     lines.into_iter().flatten().collect()
 }

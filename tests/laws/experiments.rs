@@ -322,7 +322,7 @@ fn what_is_said_to_have_prevented_a_mistake_would_have_and_the_rest_would_not() 
                     let (place, wanted) = match tried.result {
                         ChangeResult::Same => (0, Some(true)),
                         ChangeResult::Prevented(_) => (1, Some(false)),
-                        ChangeResult::Refused => (2, None),
+                        ChangeResult::Refused | ChangeResult::RefusedOneOfTwo => (2, None),
                     };
                     told.borrow_mut()[place] += 1;
                     prop_assert_eq!(wanted, happens, "{}: {:?} of {:?}", name, tried, anomaly);

@@ -130,7 +130,7 @@ fn no_setting_prevents_a_conflict_by_choosing_its_winner_and_every_side_learns_w
                 assert_eq!(commands(&findings)[0], Command::Heal(HealTarget::All));
                 assert_eq!(preventions(&findings).count(), 0, "{findings:#?}");
                 assert_eq!(result_of(&findings, "clocks=hlc"), Some(ChangeResult::Same));
-                assert_eq!(result_of(&findings, "levels=quorum"), Some(ChangeResult::Refused));
+                assert_eq!(result_of(&findings, "levels=quorum"), Some(ChangeResult::RefusedOneOfTwo));
             }
         }
     }

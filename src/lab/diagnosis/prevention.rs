@@ -13,21 +13,12 @@ use crate::{
     data::CausalOrder,
     lab::{Timeline, command_replay::CommandReplay, freshness::find_conflicts},
     scenario::PresetChange,
-    sentences::ChangeCost,
+    sentences::{ChangeCost, ChangeResult},
     sim::OperationOutcome,
 };
 
 /// The steps of one replay.
 const MAX_STEPS: u64 = 200_000;
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ChangeResult {
-    Prevented(ChangeCost),
-    /// There is no anomaly, but only because the operation itself fails.
-    Refused,
-    /// The same anomaly happens.
-    Same,
-}
 
 /// The run with one change.
 #[derive(Debug)]
@@ -113,7 +104,8 @@ impl ChangedReplay {
         let answer = |index: usize| self.ended[index].as_ref().and_then(|ended| ended.answer.as_ref());
         let has_failed = |index| !answer(index).is_some_and(OperationOutcome::is_ok);
         if target.operations.iter().enumerate().any(|(index, it)| it.must_succeed && has_failed(index)) {
-            return Some(ChangeResult::Refused);
+            let is_conflict = target.kind == TargetKind::Conflict;
+            return Some(if is_conflict { ChangeResult::RefusedOneOfTwo } else { ChangeResult::Refused });
         }
         let happens = match target.kind {
             TargetKind::Anomaly(AnomalyKind::Unavailable) => has_failed(0),

@@ -64,21 +64,22 @@ pub(super) fn repairs() -> Vec<String> {
         Command::Message { id: crate::base::MessageId(0), fault: MessageFault::Deliver },
         Command::SetLink { scope: LinkSelector::All, change: LinkChange::Loss(Probability::NEVER) },
     ];
+    let promote = Command::Promote(LON, crate::action::PromotionMethod::Hand);
     let mut lines = vec![
-        repair_text(Some((&[], SECOND)), &names()),
-        repair_text(Some((&commands[..1], SimDuration::ZERO)), &names()),
-        repair_text(Some((&commands, SECOND)), &names()),
-        repair_text(Some((&[Command::Promote(LON, crate::action::PromotionMethod::Hand)], SECOND)), &names()),
-        repair_text(None, &names()),
+        repair_text(&RepairPlan::ByItself(SECOND), &names()),
+        repair_text(&RepairPlan::Commands(commands[..1].to_vec(), SimDuration::ZERO), &names()),
+        repair_text(&RepairPlan::Commands(commands.to_vec(), SECOND), &names()),
+        repair_text(&RepairPlan::Commands(vec![promote], SECOND), &names()),
+        repair_text(&RepairPlan::Nothing, &names()),
         read_text("alice read jam at lon", SimTime(SECOND.0)),
         FRESH_READ.into(),
     ];
     let effects = [
-        ("reads and writes at QUORUM", PreventionEffect::Prevented(ChangeCost::default())),
-        ("writes at ALL", PreventionEffect::Prevented(ChangeCost { failed: 1, ..ChangeCost::default() })),
-        ("no partition", PreventionEffect::Refused),
-        ("reads at ALL", PreventionEffect::RefusedOneOfTwo),
-        ("a right clock", PreventionEffect::Nothing),
+        ("reads and writes at QUORUM", ChangeResult::Prevented(ChangeCost::default())),
+        ("writes at ALL", ChangeResult::Prevented(ChangeCost { failed: 1, ..ChangeCost::default() })),
+        ("no partition", ChangeResult::Refused),
+        ("reads at ALL", ChangeResult::RefusedOneOfTwo),
+        ("a right clock", ChangeResult::Same),
     ];
     lines.extend(prevention_lines(&effects));
     let missing = Some(("nyc", missing_writes().remove(0)));
