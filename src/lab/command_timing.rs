@@ -6,7 +6,10 @@
 //! other    write ───────────────────── OK  read ───── crash              keys keep their times, if they can
 //! ```
 
-use super::{CommandSource, LoggedCommand, Timeline};
+use super::{
+    LoggedCommand, Timeline,
+    step_parts::{has_given, waits_for_time},
+};
 use crate::{
     action::{Command, Condition},
     base::{ClientId, SimDuration, SimTime},
@@ -42,15 +45,8 @@ impl TimedCommand {
     /// The timing of a command that comes after `previous` on `line`.
     pub(super) fn new(line: &Timeline, logged: &LoggedCommand, previous: Option<&Self>) -> Self {
         let next_step = previous.map_or(0, |previous| previous.next_step);
-        let (original, not_before) = (logged.clone(), logged.at.at);
-        let fixed = Self {
-            original,
-            waits: Vec::new(),
-            gap: SimDuration::ZERO,
-            not_before,
-            next_step,
-            message: None,
-        };
+        let (original, not_before, gap) = (logged.clone(), logged.at.at, SimDuration::ZERO);
+        let fixed = Self { original, waits: Vec::new(), gap, not_before, next_step, message: None };
         let script = &line.simulation().scenario().script;
         let Some(index) = script[next_step..].iter().position(|step| has_given(step, logged)) else {
             return fixed;
@@ -83,16 +79,20 @@ impl TimedCommand {
         timed
     }
 
+    /// The commands of `line` before this step.
+    pub(super) fn all_before(line: &Timeline, step: u64) -> Vec<Self> {
+        let mut commands = Vec::new();
+        for logged in line.log().iter().take_while(|logged| logged.at.step < step) {
+            commands.push(Self::new(line, logged, commands.last()));
+        }
+        commands
+    }
+
     /// The client that must have its answer first. An operation that overlapped another on the line may do so again.
     pub(super) fn awaited_client(&self) -> Option<ClientId> {
         let Command::Submit(operation) = &self.original.command else { return None };
         (!self.original.overlaps).then_some(operation.client)
     }
-}
-
-fn has_given(step: &ScriptStep, logged: &LoggedCommand) -> bool {
-    let (StepAction::Do(command) | StepAction::Request { command, .. }) = &step.action else { return false };
-    logged.cause == CommandSource::Script(step.line) && *command == logged.command
 }
 
 /// The conditions that these steps wait for, with the pauses around them. Without a condition the gap says it all.
@@ -138,14 +138,4 @@ fn follows_answer(line: &Timeline, logged: &LoggedCommand) -> bool {
     let mut earlier = line.history().operations.iter().rev().filter(|other| other.op < logged.op);
     let last = earlier.find(|other| other.client == operation.client);
     last.and_then(|last| last.returned).is_some_and(|returned| returned.at.at == logged.at.at)
-}
-
-/// True if the condition can come true just because time passes.
-pub(super) fn waits_for_time(condition: &Condition) -> bool {
-    match condition {
-        Condition::Elapsed(_) => true,
-        Condition::Not(inner) => waits_for_time(inner),
-        Condition::All(parts) | Condition::Any(parts) => parts.iter().any(waits_for_time),
-        _ => false,
-    }
 }

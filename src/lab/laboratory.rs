@@ -148,10 +148,6 @@ impl Laboratory {
         &self.timeline
     }
 
-    pub fn into_timeline(self) -> Timeline {
-        self.timeline
-    }
-
     /// The events after a step, newest first.
     pub fn events_after(&self, step: u64) -> Arc<[EventLine]> {
         events_since(&self.timeline, step)
@@ -289,9 +285,8 @@ impl Laboratory {
     }
 
     fn give_commands(&mut self, commands: Vec<Command>, cause: &CommandSource) {
-        if let Some(Err(why)) =
-            self.goal_attempt.as_ref().map(|it| it.check_commands(&commands, &self.timeline))
-        {
+        let attempt = self.goal_attempt.as_ref();
+        if let Some(Err(why)) = attempt.map(|it| it.check_commands(&commands, &self.timeline)) {
             return self.notify(why);
         }
         if commands.iter().try_for_each(check_texts).is_err() {

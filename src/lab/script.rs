@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     action::{ClientOperation, Condition, ReadCondition},
-    base::{ClientId, RunPosition, Seed, SimDuration, SimTime},
+    base::{ClientId, RunPosition, SimDuration, SimTime},
     check::{AnomalyKind, Verdict},
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
 };
@@ -15,6 +15,7 @@ use crate::{
 use super::{
     AwaitedEvent, CommandSource, LoggedCommand, Narrator, StatusMessage, StepFocus, Timeline, quiescence,
     step_focus::submitted,
+    step_parts::{has_given, step_command},
 };
 
 /// The limit of a `when` or an `until` without its own.
@@ -166,53 +167,6 @@ impl RunTarget {
     }
 }
 
-/// Replays a saved session from its beginning to its end.
-#[derive(Debug)]
-pub(super) struct SessionReplay {
-    timeline: Timeline,
-    runner: ScriptRunner,
-    /// The first step that could not be repeated.
-    failed: Option<String>,
-}
-
-impl SessionReplay {
-    pub(super) fn of(scenario: Arc<Scenario>, seed: Seed) -> Self {
-        let timeline = Timeline::new(Arc::clone(&scenario), seed);
-        Self { timeline, runner: ScriptRunner::new(scenario), failed: None }
-    }
-
-    /// Performs at most `steps` steps. Returns true if more are left.
-    pub(super) fn advance(&mut self, steps: usize) -> bool {
-        for _ in 0..steps {
-            match self.runner.poll(&mut self.timeline) {
-                RunnerPoll::Pending(target) => {
-                    if target.limit() == SimTime(u64::MAX) && self.timeline.next_at().is_none() {
-                        self.failed = Some("the session waits for an event that never comes".into());
-                        return false;
-                    }
-                    target.advance(&mut self.timeline, target.limit());
-                }
-                RunnerPoll::StepDone(StepResult { step, failed, .. }) => {
-                    let failed = failed.map(|why| format!("step {} of the session: {why}", step + 1));
-                    self.failed = self.failed.take().or(failed);
-                }
-                RunnerPoll::Finished => return false,
-            }
-        }
-        true
-    }
-
-    /// In percent of its steps.
-    pub(super) fn progress(&self) -> u64 {
-        (self.runner.next * 100 / self.runner.scenario.script.len().max(1)) as u64
-    }
-
-    /// The replayed session, and the first step that could not be repeated.
-    pub(super) fn end(self) -> (Timeline, Option<String>) {
-        (self.timeline, self.failed)
-    }
-}
-
 impl ScriptRunner {
     pub(super) fn new(scenario: Arc<Scenario>) -> Self {
         let step_ends = vec![SimTime::ZERO; scenario.script.len()];
@@ -251,15 +205,8 @@ impl ScriptRunner {
 
     /// The step that gave this command, if it has begun.
     fn performed(&self, logged: &LoggedCommand) -> Option<usize> {
-        let CommandSource::Script(line) = logged.cause else { return None };
-        let gave_it = |step: &ScriptStep| match &step.action {
-            StepAction::Do(command) | StepAction::Request { command, .. } => {
-                step.line == line && *command == logged.command
-            }
-            _ => false,
-        };
         let begun = self.begun().map_or(0, |last| last + 1);
-        self.scenario.script.iter().take(begun).rposition(gave_it)
+        self.scenario.script.iter().take(begun).rposition(|step| has_given(step, logged))
     }
 
     /// Goes back to the step of an undone command, and returns that step.
@@ -309,7 +256,7 @@ impl ScriptRunner {
         let Some(step) = self.scenario.script.get(self.next) else { return false };
         let mut awaited = [self.awaited_before(step), self.awaited_of_client(step)].into_iter().flatten();
         self.acted_at.is_none()
-            && matches!(step.action, StepAction::Do(_) | StepAction::Request { .. })
+            && step_command(step).is_some()
             && awaited.all(|target| target.state(timeline) == Some(true))
     }
 

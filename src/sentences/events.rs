@@ -63,13 +63,11 @@ pub enum OverwriteReason {
     LogOrder(&'static str),
     /// One client wrote twice, and the replicas could not tell.
     SameClient,
-    Concurrent {
-        equal_stamps: bool,
-    },
+    /// Neither write knew of the other.
+    Concurrent { equal_stamps: bool },
     /// The dropped write came later by the order of cause and effect.
-    Later {
-        equal_stamps: bool,
-    },
+    Later { equal_stamps: bool },
+    /// No write gave way to another one.
     Same,
 }
 
@@ -146,12 +144,8 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             format!("{node} may not serve {client} yet ({guarantee}): the request waits")
         }
         SessionMoved { client, from, to } => {
-            format!(
-                "session of {}: {} is down, {} serves it now",
-                names.client(*client),
-                name(from),
-                name(to)
-            )
+            let (client, from, to) = (names.client(*client), name(from), name(to));
+            format!("session of {client}: {from} is down, {to} serves it now")
         }
         Discarded { node, write: gone, why, instead, .. } => {
             let (node, gone, others) = (name(node), write(gone), ctx.others);

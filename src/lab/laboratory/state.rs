@@ -15,7 +15,7 @@ use crate::{
         condition_lane::ConditionTracker,
         diagnosis::LuckSurvey,
         reload_plan::ReloadPlan,
-        script::{RunTarget, ScriptPosition, ScriptRunner, SessionReplay, StepResult},
+        script::{RunTarget, ScriptPosition, ScriptRunner, StepResult},
         snapshot_cache::SnapshotCache,
     },
     scenario::{PresetChange, Scenario},
@@ -82,13 +82,18 @@ pub(super) struct PerformedStep {
 
 #[derive(Debug)]
 pub(super) enum PendingReplay {
-    Line(TimelineRewrite),
-    /// A saved session, and the laboratory that will show it.
-    Session(Box<Laboratory>, SessionReplay),
-    /// The same for a journal.
-    Journal(Box<Laboratory>, JournalReplay),
-    /// The same for the present run with a changed preset.
-    Reload(Box<Laboratory>, ReloadPlan),
+    Line(Box<TimelineRewrite>),
+    /// A fresh laboratory replays a run, and then takes the place of the present one.
+    Fresh(Box<Laboratory>, ReplaySource),
+}
+
+#[derive(Debug)]
+pub(super) enum ReplaySource {
+    /// The script of a saved session; with the first step that could not be repeated.
+    Session(Option<String>),
+    Journal(JournalReplay),
+    /// The present run with a changed preset.
+    Reload(Box<ReloadPlan>),
 }
 
 #[derive(Debug)]
@@ -103,23 +108,18 @@ pub(super) struct JournalReplay {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(in crate::lab) struct StoryProgress {
     /// Each performed step, with the playhead after it.
-    pub(super) performed: Vec<(usize, RunPosition)>,
+    pub(in crate::lab) performed: Vec<(usize, RunPosition)>,
     pub(super) position: ScriptPosition,
     /// The user tries to reach the goal of the lesson.
     pub(super) is_attempt: bool,
-}
-
-impl StoryProgress {
-    pub(in crate::lab) fn has_begun(&self) -> bool {
-        !self.performed.is_empty()
-    }
 }
 
 #[derive(Debug)]
 pub struct Laboratory {
     pub(super) scenario: Arc<Scenario>,
     pub(super) timeline: Timeline,
-    pub(super) run_number: u64,
+    /// Counts the presets that were opened, and the attempts at a goal.
+    pub(in crate::lab) run_number: u64,
     pub(super) clock: ClockState,
     /// The last choice of the user. A stale read or the script can stop the clock without changing it.
     pub(super) chosen_clock: ClockState,

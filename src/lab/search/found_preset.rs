@@ -68,19 +68,14 @@ impl PresetWriter<'_> {
 
     fn head(&self, schedule: &Schedule) -> String {
         let title = to_inline_yaml(&format!("Found: {}", self.goal.name));
-        let about = to_inline_yaml(&format!(
-            "A search found this script. Its cluster is from: {}",
-            self.original.title
-        ));
-        format!("title: {title}\nabout: {about}\nseed: {}\n", schedule.seed.0)
+        let about = format!("A search found this script. Its cluster is from: {}", self.original.title);
+        format!("title: {title}\nabout: {}\nseed: {}\n", to_inline_yaml(&about), schedule.seed.0)
     }
 
     fn line(&self, step: &ScheduleStep) -> Option<String> {
         match step {
             ScheduleStep::Pause(span) => Some(format!("pause: {}", to_inline_yaml(span))),
-            ScheduleStep::Do(command) => {
-                Some(as_step(self.cluster, command)?.strip_prefix('{')?.strip_suffix('}')?.to_owned())
-            }
+            ScheduleStep::Do(command) => as_step(self.cluster, command),
         }
     }
 
