@@ -76,7 +76,7 @@ pub use laboratory::{
 pub use link::{LinkError, RunLink};
 pub use narrate::{EventCategory, EventLine, Narrator};
 pub use notification::{Notification, StatusMessage};
-pub use observer_knowledge::{LastKnownState, Observer, ReplicaReport, ReportKind};
+pub use observer_knowledge::{LastKnownState, Observer, ObserverKnowledge, ReplicaReport, ReportKind};
 pub use paused_snapshot::{SnapshotSeries, paused_comparison, paused_snapshot};
 pub use question_outcome::outcome;
 pub use quiescence::why_never;

@@ -16,8 +16,9 @@ pub struct Meters {
     width: u64,
     /// When the last bucket ends.
     until: u64,
-    /// Only those with a fact. Neighbours are joined when the list is full, or when somebody looks.
+    /// The finished ones with a fact. Neighbours are joined when the list is full, or when somebody looks.
     buckets: Vec<ActiveBucket>,
+    last: ActiveBucket,
     /// As things stand: messages on their way, keys that differ.
     level: (u64, u64),
     /// Messages sent, each kind in its own place.
@@ -39,7 +40,7 @@ pub struct Bucket {
     pub failed: u64,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 struct ActiveBucket {
     /// The time of its first fact.
     since: u64,
@@ -110,15 +111,17 @@ impl Meters {
         if at.0 >= self.until {
             self.add_bucket(at.0);
         }
-        &mut self.buckets.last_mut().expect("a bucket lasts until then").bucket
+        &mut self.last.bucket
     }
 
     #[inline(never)]
     fn add_bucket(&mut self, since: u64) {
         if self.width == 0 {
             self.width = FIRST_WIDTH;
-            self.buckets.reserve_exact(BUCKETS);
+            self.buckets.reserve_exact(BUCKETS / 2);
             self.sent.reserve(32);
+        } else {
+            self.buckets.push(self.last);
         }
         while since / BUCKETS as u64 >= self.width {
             self.width *= 2;
@@ -133,11 +136,7 @@ impl Meters {
                 is_same
             });
         }
-        self.buckets.push(ActiveBucket {
-            since,
-            level_before: self.level,
-            bucket: Bucket::at_level(self.level),
-        });
+        self.last = ActiveBucket { since, level_before: self.level, bucket: Bucket::at_level(self.level) };
         self.until = (since - since % width).saturating_add(width);
     }
 
@@ -174,7 +173,7 @@ impl Meters {
     /// The run until now, in equal stretches; the last may not be over. Those without a fact keep the last state.
     pub fn over_time(&self) -> Vec<Bucket> {
         let mut all = Vec::new();
-        for active in &self.buckets {
+        for active in self.buckets.iter().chain([&self.last]).filter(|_| self.width > 0) {
             let index = usize::try_from(active.since / self.width).unwrap_or(0);
             all.resize(index + 1, Bucket::at_level(active.level_before));
             all[index] = all[index].joined(active.bucket);
@@ -242,7 +241,7 @@ mod tests {
         let ledger = ledger();
         let mut meters = Meters::default();
         meters.end_step(SimTime(0), &ledger);
-        meters.buckets[0].bucket =
+        meters.last.bucket =
             Bucket { in_flight: 7, diverged: 2, reads: Reads { all: 3, stale: 1 }, answered: 4, failed: 5 };
         meters.end_step(SimTime(FIRST_WIDTH), &ledger);
         assert_eq!(
@@ -250,7 +249,7 @@ mod tests {
             Bucket::default(),
             "a new bucket begins as things stand, not with a peak"
         );
-        meters.buckets[1].bucket =
+        meters.last.bucket =
             Bucket { in_flight: 3, diverged: 4, reads: Reads { all: 1, stale: 1 }, answered: 1, failed: 1 };
         meters.end_step(SimTime(FIRST_WIDTH * BUCKETS as u64), &ledger);
         let joined =

@@ -19,7 +19,7 @@ use super::{
 
 #[derive(Debug)]
 pub struct RunReport {
-    /// See [`Timeline::headless`].
+    /// See [`Timeline::new`].
     pub timeline: Timeline,
     pub findings: Vec<ExpectationResult>,
     /// The sentences of the script, each with the position at which everything before it has happened.
@@ -120,7 +120,7 @@ fn run_within(
 ) -> RunReport {
     let facts = FactFeed { delivered: 0, on_fact };
     let mut run =
-        HeadlessRun { timeline: Timeline::headless(Arc::clone(scenario), seed), max_steps, detail, facts };
+        HeadlessRun { timeline: Timeline::new(Arc::clone(scenario), seed), max_steps, detail, facts };
     let (mut runner, mut failed_steps) = (ScriptRunner::new(Arc::clone(scenario)), 0);
     let (mut findings, mut said, mut judged) = (Vec::with_capacity(16), Vec::with_capacity(16), Vec::new());
     let mut step_positions = Vec::with_capacity(scenario.script.len());

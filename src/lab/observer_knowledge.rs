@@ -5,7 +5,8 @@ use crate::{
     check::run_history::RunOperation,
     data::KeyState,
     protocol::sql::SqlError,
-    sim::OperationOutcome,
+    sim::{OperationOutcome, Simulation},
+    timeline::KnowledgeReplay,
 };
 
 use super::Timeline;
@@ -41,26 +42,48 @@ pub enum ReportKind {
     Acknowledges,
 }
 
+/// What an observer knows of the cluster.
+#[derive(Debug, Clone)]
+pub struct ObserverKnowledge {
+    /// The entry of an observing replica itself is empty.
+    pub replicas: Vec<LastKnownState>,
+    /// False in a long run, whose early messages and answers are forgotten.
+    pub is_complete: bool,
+}
+
 impl Observer {
-    /// By replica; the entry of an observing replica itself is empty. Or why nobody can tell.
-    pub fn knowledge(self, timeline: &Timeline, focus: KeyId) -> Result<Vec<LastKnownState>, &'static str> {
-        match self {
-            Self::Replica(node) => replica_knows(timeline, node, focus),
-            Self::Client(client) => Ok(client_knows(timeline, client, focus)),
-        }
+    /// The reason if nobody can tell what this observer knows.
+    pub fn check_knowledge(self, timeline: &Timeline) -> Result<(), &'static str> {
+        if let Self::Replica(_) = self { timeline.simulation().check_knowledge_tracking() } else { Ok(()) }
+    }
+
+    pub(super) fn knowledge(
+        self,
+        timeline: &Timeline,
+        focus: KeyId,
+        replay: &mut KnowledgeReplay,
+    ) -> ObserverKnowledge {
+        let (replicas, is_complete) = match self {
+            Self::Replica(node) => {
+                let (simulation, is_complete) = replay.follow(timeline);
+                (replica_knows(simulation, node, focus), is_complete)
+            }
+            Self::Client(client) => {
+                (client_knows(timeline, client, focus), timeline.history().operations.forgotten() == 0)
+            }
+        };
+        ObserverKnowledge { replicas, is_complete }
     }
 }
 
-fn replica_knows(timeline: &Timeline, by: NodeId, focus: KeyId) -> Result<Vec<LastKnownState>, &'static str> {
-    let simulation = timeline.simulation();
-    simulation.check_knowledge_tracking()?;
+fn replica_knows(simulation: &Simulation, by: NodeId, focus: KeyId) -> Vec<LastKnownState> {
     let known = |other: NodeId| {
         let Some(peer) = simulation.peer_knowledge(by, other) else { return LastKnownState::default() };
         let report = peer.last_state(focus).cloned();
         let report = report.map(|(at, held)| ReplicaReport { at, kind: ReportKind::Holds, held });
         LastKnownState { last_message_at: Some(peer.last_heard), report }
     };
-    Ok(simulation.node_ids().map(known).collect())
+    simulation.node_ids().map(known).collect()
 }
 
 /// A client learns only from the answers to its own operations. Forgotten ones do not count.
@@ -165,8 +188,8 @@ mod tests {
 
     /// When, in seconds, and what the first replica last heard of `other`.
     fn known(timeline: &Timeline, other: usize) -> (Option<u64>, Option<(u64, String)>) {
-        let fog = Observer::Replica(NodeId(0)).knowledge(timeline, KEY);
-        let known = fog.expect("leaderless")[other].clone();
+        let fog = Observer::Replica(NodeId(0)).knowledge(timeline, KEY, &mut KnowledgeReplay::default());
+        let known = fog.replicas[other].clone();
         let seconds = |at: SimTime| at.0 / 1_000_000_000;
         let value = |held: &KeyState| held.versions()[0].value.to_string();
         (known.last_message_at.map(seconds), known.report.map(|said| (seconds(said.at), value(&said.held))))
@@ -218,9 +241,9 @@ mod tests {
     fn a_client_knows_what_it_was_answered_and_by_whom() {
         let mut timeline = timeline();
         let known = |timeline: &Timeline| {
-            let fog = Observer::Client(ClientId(0)).knowledge(timeline, KEY);
+            let fog = Observer::Client(ClientId(0)).knowledge(timeline, KEY, &mut KnowledgeReplay::default());
             let value = |said: ReplicaReport| (said.kind, said.held.versions()[0].value.to_string());
-            let known = fog.expect("clients know");
+            let known = fog.replicas;
             known.into_iter().map(|known| known.report.map(value)).collect::<Vec<_>>()
         };
         assert_eq!(known(&timeline), [None, None, None]);

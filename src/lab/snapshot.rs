@@ -30,6 +30,7 @@ use super::{
     diagnosis::{DeliveryPreviews, LuckCurve, RepairPlan},
     explanation::preview_deliveries,
     freshness::{find_conflicts, staleness, unconfirmed},
+    observer_knowledge::{Observer, ObserverKnowledge},
     snapshot_cache::{AnswerCache, SnapshotCache},
     step_focus::answering_step,
 };
@@ -231,7 +232,6 @@ impl ConvergenceStatus {
 impl Snapshot {
     /// Everything that follows from the timeline alone. The rest is as if the clock stood and no request had been made.
     pub(super) fn of(timeline: &Timeline, focus: KeyId, cache: &mut SnapshotCache) -> Self {
-        debug_assert!(timeline.is_drawable(), "replay a headless run before you draw it");
         let run = cache.copy_of(timeline);
         let focus = known_key(&run, focus);
         Self {
@@ -316,6 +316,12 @@ impl Snapshot {
     /// The predicted staleness of reads of the focused key with the present settings, or why there is no prediction.
     pub fn forecast(&self) -> Arc<ForecastResult> {
         self.answers().forecasts.of(&self.run, self.focus)
+    }
+
+    /// What a replica or a client knows of the focused key, or why nobody can tell.
+    pub fn knowledge(&self, observer: Observer) -> Result<ObserverKnowledge, &'static str> {
+        observer.check_knowledge(&self.run)?;
+        Ok(observer.knowledge(&self.run, self.focus, &mut self.answers().knowledge))
     }
 
     /// The number of lost writes by key, forgotten ones included.

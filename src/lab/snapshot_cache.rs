@@ -3,6 +3,7 @@
 use std::sync::{Arc, Mutex};
 
 use super::{Timeline, chart::DiagramCache, events::EventLineCache, freshness::ForecastCache};
+use crate::timeline::KnowledgeReplay;
 
 #[derive(Debug, Default)]
 pub(super) struct SnapshotCache {
@@ -17,6 +18,7 @@ pub(super) struct SnapshotCache {
 pub(super) struct AnswerCache {
     pub(super) forecasts: ForecastCache,
     pub(super) diagrams: DiagramCache,
+    pub(super) knowledge: KnowledgeReplay,
 }
 
 /// One copy is published, a reader still has the one before it, and the third is free.

@@ -228,7 +228,8 @@ impl Network {
 
     /// The fate of a message that is sent at `now`: a pure function of the seed, its link and its name. So a
     /// change of one property changes no other draw.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "the draws of several messages then overlap")]
+    #[inline(always)]
     pub fn plan_delivery(
         &mut self,
         seed: Seed,

@@ -94,7 +94,11 @@ impl Store {
     }
 
     pub(super) fn key_digest(key: KeyId, content: u64) -> u64 {
-        if content == 0 { 0 } else { mix(mix(u64::from(key.0) + 1) ^ content) }
+        if content == 0 {
+            0
+        } else {
+            mix((u64::from(key.0) + 1).wrapping_mul(0x9E37_79B9_7F4A_7C15) ^ content)
+        }
     }
 
     /// The next dot of `key` at `node`, one of `nodes`. Each disk has its own actor, so that no dot names two

@@ -118,19 +118,6 @@ impl Timeline {
         Self::from_keyframe(seed, Keyframe::start(scenario, seed, seed))
     }
 
-    /// A run that no screen shows. It and its forks keep no [`Meters`] and no knowledge of replicas about each other. To draw
-    /// it, replay it on [`Self::restarted`].
-    pub fn headless(scenario: Arc<Scenario>, seed: Seed) -> Self {
-        let mut timeline = Self::new(scenario, seed);
-        timeline.live.is_drawable = false;
-        timeline
-    }
-
-    /// False for a [`Self::headless`] run.
-    pub fn is_drawable(&self) -> bool {
-        self.live.is_drawable
-    }
-
     /// A line that begins at a keyframe.
     pub(super) fn from_keyframe(seed: Seed, beginning: Keyframe) -> Self {
         let at = beginning.at;

@@ -27,14 +27,12 @@ pub struct RunState {
     pub meters: Meters,
     /// The newest part of its history.
     pub recorder: Recorder,
-    /// False if the meters stay empty, and the replicas keep no knowledge of each other.
-    pub(super) is_drawable: bool,
 }
 
 impl RunState {
     pub(super) fn new(simulation: Simulation) -> Self {
         let (meters, recorder) = (Meters::default(), Recorder::of_newest());
-        Self { ledger: Ledger::new(&simulation), simulation, meters, recorder, is_drawable: true }
+        Self { ledger: Ledger::new(&simulation), simulation, meters, recorder }
     }
 
     /// Records the facts of one step.
@@ -53,7 +51,7 @@ impl RunState {
             }
         }
         self.ledger.end_step(facts, &self.simulation);
-        if let Some(last) = facts.last().filter(|_| self.is_drawable) {
+        if let Some(last) = facts.last() {
             self.meters.end_step(last.at.at, &self.ledger);
         }
     }
@@ -62,9 +60,7 @@ impl RunState {
     #[inline(always)]
     fn observe(&mut self, fact: &Fact) {
         self.ledger.observe(fact, &self.simulation);
-        if self.is_drawable {
-            self.meters.observe(fact, &self.ledger);
-        }
+        self.meters.observe(fact, &self.ledger);
         self.recorder.observe(fact, &self.simulation, &self.ledger);
     }
 
@@ -76,7 +72,7 @@ impl RunState {
     /// Returns the number of facts that it has taken: none, unless the replica answered at once.
     #[inline(never)]
     fn observe_instant_operation(&mut self, facts: &[Fact]) -> usize {
-        let Self { simulation, ledger, meters, recorder, is_drawable } = self;
+        let Self { simulation, ledger, meters, recorder } = self;
         let taken = if let Some((read, found)) = AskedOperation::instant_read(facts) {
             let staleness = ledger.observe_instant_read((&read, found), simulation);
             recorder.observe_instant_read((&read, found), staleness, simulation);
@@ -88,9 +84,7 @@ impl RunState {
         } else {
             return 0;
         };
-        if *is_drawable {
-            meters.observe(&facts[taken - 1], ledger);
-        }
+        meters.observe(&facts[taken - 1], ledger);
         taken
     }
 
@@ -290,14 +284,7 @@ impl FactJournal {
         self.pages.push_back(Arc::new(std::mem::take(&mut self.newest)));
         if self.pages.len() == MAX_PAGES {
             self.newest = self.pages.pop_front().and_then(Arc::into_inner).unwrap_or_default();
-            for fact in &self.newest {
-                match &fact.kind {
-                    EventKind::Asked { action, .. } => action.prefetch(),
-                    EventKind::Accepted { version, .. } => version.prefetch(),
-                    _ => {}
-                }
-            }
-            self.newest.clear();
+            clear_page(&mut self.newest);
             self.complete_since = self.pages[0][0].at;
         }
         // The last step may exceed the page a little.
@@ -363,6 +350,26 @@ impl FactJournal {
         self.newest.clear();
         self.newest.reserve(PAGE_SIZE);
         self.complete_since = from;
+    }
+}
+
+/// As `clear`, but quicker.
+fn clear_page(page: &mut Vec<Fact>) {
+    for fact in &*page {
+        match &fact.kind {
+            EventKind::Asked { action, .. } => action.prefetch(),
+            EventKind::Accepted { version, .. } => version.prefetch(),
+            _ => {}
+        }
+    }
+    for fact in page.drain(..) {
+        // These own nothing, so they need no call of `drop`.
+        if matches!(
+            fact.kind,
+            EventKind::Sent { .. } | EventKind::Delivered { .. } | EventKind::Stored { .. }
+        ) {
+            std::mem::forget(fact);
+        }
     }
 }
 

@@ -45,7 +45,7 @@ impl CureTrials {
     pub(super) fn advance(&mut self, target: &PreventionTarget, left: &mut u64) -> Option<CureRanking> {
         let seed = Seed(self.variants[0].2.runs() + 1);
         let (change, scenario, _) = &self.variants[self.round.len()];
-        let Some(run) = replay(target, change, Timeline::headless(Arc::clone(scenario), seed)) else {
+        let Some(run) = replay(target, change, Timeline::new(Arc::clone(scenario), seed)) else {
             self.is_over = true;
             return self.ranking();
         };

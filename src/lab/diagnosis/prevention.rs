@@ -33,7 +33,7 @@ impl ChangedReplay {
     /// `None` if the preset refuses the change.
     pub(super) fn new(target: &PreventionTarget, change: PresetChange) -> Option<Self> {
         let scenario = target.scenario.with_changes(&change.set).ok()?;
-        let replay = CommandReplay::new(Timeline::headless(Arc::new(scenario), target.seed));
+        let replay = CommandReplay::new(Timeline::new(Arc::new(scenario), target.seed));
         Some(Self { change, replay, ended: vec![None; target.operations.len()] })
     }
 

@@ -76,7 +76,7 @@ impl GameRun {
     pub fn new(scenario: &Arc<Scenario>) -> Option<Self> {
         Some(Self {
             level: Arc::clone(scenario.level.as_ref()?),
-            timeline: Timeline::headless(Arc::clone(scenario), scenario.seed),
+            timeline: Timeline::new(Arc::clone(scenario), scenario.seed),
             runner: ScriptRunner::new(Arc::clone(scenario)),
             endings: Vec::new(),
             moves: Vec::new(),

@@ -50,7 +50,7 @@ impl Schedule {
 
     /// Judges the goal after each step. Skips a command that the simulation refuses.
     pub(super) fn play(&self, cluster: &Arc<Scenario>, goal: &SearchGoal) -> PlayResult {
-        let mut timeline = Timeline::headless(Arc::clone(cluster), self.seed);
+        let mut timeline = Timeline::new(Arc::clone(cluster), self.seed);
         for (index, step) in self.steps.iter().enumerate() {
             if let Err(end) = perform(step, &mut timeline) {
                 return end;

@@ -59,7 +59,7 @@ impl FogMode {
             Action::Filter => "the operations of others",
             _ => return None,
         };
-        observer.knowledge(&snapshot.run, snapshot.focus).is_ok().then(|| Refusal::HiddenByFog {
+        observer.check_knowledge(&snapshot.run).is_ok().then(|| Refusal::HiddenByFog {
             hidden,
             observer: observer_name(observer, snapshot).into(),
             next: self.next_hint(selection, snapshot),
