@@ -8,7 +8,7 @@ mod turns;
 
 pub(crate) use machine::{
     IS_WEB_PAGE, can_suspend, exit_on_termination, has_exited, process_id, survive_file_size_limit, suspend,
-    watch_signals, write_private,
+    watch_signals,
 };
 pub(crate) use terminal::{
     FRAME_INTERVAL, TerminalReader, disable_raw_mode, enable_raw_mode, is_writable, plain_output_reason,

@@ -6,14 +6,11 @@ use std::{
     path::Path,
 };
 
+use super::files::create_private;
 #[cfg(not(target_family = "wasm"))]
 use super::native::{IS_WEB_PAGE, process_id};
-#[cfg(unix)]
-use super::unix::write_private;
 #[cfg(target_family = "wasm")]
-use super::web::{IS_WEB_PAGE, process_id, write_private};
-#[cfg(windows)]
-use super::windows::write_private;
+use super::web::{IS_WEB_PAGE, process_id};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum WriteMode {
@@ -32,7 +29,7 @@ pub(crate) fn write_whole_file(path: &Path, text: &str, mode: WriteMode) -> io::
         WriteMode::Replace => replace(path, text),
         WriteMode::Private => {
             path.parent().map_or(Ok(()), fs::create_dir_all)?;
-            move_into_place(path, |draft| write_private(draft, text))
+            move_into_place(path, |draft| create_private(draft)?.write_all(text.as_bytes()))
         }
     }
 }

@@ -1,7 +1,5 @@
 //! Other processes, files and connections.
 
-use std::{fs::OpenOptions, io, io::Write as _, os::unix::fs::OpenOptionsExt as _, path::Path};
-
 use rustix::{
     io::Errno,
     process::{Pid, Resource, Rlimit, getrlimit, setrlimit, test_kill_process},
@@ -14,12 +12,6 @@ pub(crate) fn has_exited(process: u32) -> bool {
         .ok()
         .and_then(Pid::from_raw)
         .is_some_and(|process| test_kill_process(process) == Err(Errno::SRCH))
-}
-
-/// Writes a file that only its owner may read.
-pub(crate) fn write_private(path: &Path, text: &str) -> io::Result<()> {
-    let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path)?;
-    file.write_all(text.as_bytes())
 }
 
 /// Raises the limit of open files towards `wanted`; returns the limit, at most `wanted`.

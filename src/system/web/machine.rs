@@ -1,6 +1,6 @@
 //! A page is the only process of its machine, and gets no signals.
 
-use std::{fs, io, path::Path};
+use std::io;
 
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
@@ -15,10 +15,6 @@ pub(crate) fn process_id() -> u32 {
 
 pub(crate) fn has_exited(process: u32) -> bool {
     process != process_id()
-}
-
-pub(crate) fn write_private(path: &Path, text: &str) -> io::Result<()> {
-    fs::write(path, text)
 }
 
 /// No signal ends the program here: the write fails by itself.

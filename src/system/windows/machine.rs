@@ -1,6 +1,6 @@
 //! Other processes, files and connections, and stand-ins for signals.
 
-use std::{fs, io, path::Path, process::Command};
+use std::{io, process::Command};
 
 use tokio::{
     net::TcpStream,
@@ -15,11 +15,6 @@ pub(crate) fn has_exited(process: u32) -> bool {
     let filter = format!("PID eq {process}");
     let output = Command::new("tasklist").args(["/FI", &filter, "/FO", "CSV", "/NH"]).output();
     output.is_ok_and(|list| list.status.success() && !String::from_utf8_lossy(&list.stdout).contains('"'))
-}
-
-/// Writes a file that only its owner may read, like every file in a user's own folder on Windows.
-pub(crate) fn write_private(path: &Path, text: &str) -> io::Result<()> {
-    fs::write(path, text)
 }
 
 /// No signal ends the program here: the write fails by itself.
