@@ -1,10 +1,13 @@
 //! Everything that differs between Unix, Windows and a web page: the terminal's bytes, threads, signals, other processes, open
-//! files. All three offer the same functions, so no other module asks for the system. `native` has what the first two share.
+//! files. All three offer the same functions, so no other module asks for the system. `native` has what the first two share,
+//! `not_unix` what the last two share.
 
 mod files;
 mod folder;
 #[cfg(not(target_family = "wasm"))]
 mod native;
+#[cfg(not(unix))]
+mod not_unix;
 mod notice;
 #[cfg(unix)]
 mod unix;
@@ -18,19 +21,22 @@ pub(crate) mod xterm_events;
 
 #[cfg(not(target_family = "wasm"))]
 use native as host;
+#[cfg(not(unix))]
+use not_unix as family;
 #[cfg(unix)]
-use unix as here;
+use unix::{self as here, self as family};
 #[cfg(target_family = "wasm")]
 use web::{self as here, self as host};
 #[cfg(windows)]
 use windows as here;
 
+pub(crate) use family::{
+    can_suspend, exit_on_termination, is_writable, survive_file_size_limit, suspend, watch_signals,
+    write_to_terminal,
+};
 pub(crate) use files::{create_private, describe_io_error};
 pub(crate) use folder::user_folder;
-pub(crate) use here::{
-    TerminalReader, can_suspend, exit_on_termination, has_exited, is_writable, plain_output_reason,
-    set_mouse, survive_file_size_limit, suspend, watch_signals, write_to_terminal,
-};
+pub(crate) use here::{TerminalReader, has_exited, plain_output_reason, set_mouse};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use here::{raise_file_limit, set_tcp_user_timeout};
 pub(crate) use host::events;

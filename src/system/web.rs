@@ -6,13 +6,10 @@ mod machine;
 mod terminal;
 mod turns;
 
-pub(crate) use machine::{
-    IS_WEB_PAGE, can_suspend, exit_on_termination, has_exited, process_id, survive_file_size_limit, suspend,
-    watch_signals,
-};
+pub(crate) use machine::{IS_WEB_PAGE, has_exited, process_id};
 pub(crate) use terminal::{
-    FRAME_INTERVAL, TerminalReader, disable_raw_mode, enable_raw_mode, is_writable, plain_output_reason,
-    set_mouse, terminal_size, write_to_terminal,
+    FRAME_INTERVAL, TerminalReader, disable_raw_mode, enable_raw_mode, plain_output_reason, set_mouse,
+    terminal_size,
 };
 pub use turns::run_turn;
 pub(crate) use turns::{for_each_line, forward_input, run_to_end};

@@ -4,11 +4,11 @@
 
 use std::{
     env,
-    io::{self, Read as _, Write as _, stdin, stdout},
+    io::{self, Read as _, stdin},
     time::Duration,
 };
 
-use crate::system::notice::MouseCapture;
+use crate::system::{not_unix::write_to_terminal, notice::MouseCapture};
 
 /// The time between two pictures while messages move: a little less than a display's, so that each of its frames has one.
 pub(crate) const FRAME_INTERVAL: Duration = Duration::from_millis(12);
@@ -51,14 +51,4 @@ pub(crate) fn terminal_size() -> io::Result<(u16, u16)> {
 
 pub(crate) fn set_mouse(mouse: MouseCapture) -> io::Result<()> {
     write_to_terminal(mouse.escape_sequence())
-}
-
-pub(crate) fn is_writable() -> bool {
-    true
-}
-
-pub(crate) fn write_to_terminal(bytes: &[u8]) -> io::Result<()> {
-    let mut screen = stdout().lock();
-    screen.write_all(bytes)?;
-    screen.flush()
 }

@@ -1,6 +1,6 @@
 //! Bytes from the keyboard and to the screen.
 
-use std::io::{self, Write as _, stdout};
+use std::io::{self, stdout};
 
 use crossterm::{
     ansi_support::supports_ansi,
@@ -43,15 +43,4 @@ pub(crate) fn set_mouse(mouse: MouseCapture) -> io::Result<()> {
         MouseCapture::On => execute!(stdout(), EnableMouseCapture),
         MouseCapture::Off => execute!(stdout(), DisableMouseCapture),
     }
-}
-
-/// A console always takes bytes.
-pub(crate) fn is_writable() -> bool {
-    true
-}
-
-pub(crate) fn write_to_terminal(bytes: &[u8]) -> io::Result<()> {
-    let mut screen = stdout().lock();
-    screen.write_all(bytes)?;
-    screen.flush()
 }
