@@ -34,7 +34,7 @@ pub(crate) use family::{
     can_suspend, exit_on_termination, is_writable, survive_file_size_limit, suspend, watch_signals,
     write_to_terminal,
 };
-pub(crate) use files::{create_private, describe_io_error};
+pub(crate) use files::{create_private, describe_io_error, read_limited};
 pub(crate) use folder::user_folder;
 pub(crate) use here::{TerminalReader, has_exited, plain_output_reason, set_mouse};
 #[cfg(not(target_family = "wasm"))]

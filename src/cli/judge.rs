@@ -4,11 +4,7 @@
 mod judge_report;
 mod screen;
 
-use std::{
-    fs::File,
-    io::{self, Read as _},
-    sync::Arc,
-};
+use std::sync::Arc;
 
 use super::{
     args::JudgeArgs,
@@ -22,6 +18,7 @@ use crate::{
     },
     histories::{self, HistoryParseError, MAX_BYTES},
     scenario::problem::quoted,
+    system::read_limited,
     tui::history::ImportedHistory,
 };
 use judge_report::JudgeReport;
@@ -32,8 +29,8 @@ pub(super) fn judge(args: &JudgeArgs, out: &mut ConsoleOutput) -> CliResult {
              together\nhelp: leave out --screen, and the verdict is printed".into());
     }
     let name = if args.history == "-" { "standard input" } else { &args.history };
-    let bytes =
-        read_input(&args.history).map_err(|why| format!("error: {} cannot be read: {why}", quoted(name)))?;
+    let bytes = read_limited(args.history.as_ref(), MAX_BYTES)
+        .map_err(|why| format!("error: {} cannot be read: {why}", quoted(name)))?;
     let initial = args.initial.as_deref().map(|text| parse_initial(args.model, text)).transpose()?;
     let malformed = |HistoryParseError { line, column, message, help }| {
         format!("error: {message}\n  --> {name}:{line}:{column}\nhelp: {help}")
@@ -58,18 +55,6 @@ pub(super) fn judge(args: &JudgeArgs, out: &mut ConsoleOutput) -> CliResult {
     let report = JudgeReport { name, format, skipped, history: &history, verdict: &judged, budget };
     out.print(&if args.json { report.json() } else { report.text() });
     Ok(report.exit_code())
-}
-
-fn read_input(path: &str) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    // One byte more than allowed, so that the reader can report it.
-    let limit = MAX_BYTES as u64 + 1;
-    if path == "-" {
-        io::stdin().lock().take(limit).read_to_end(&mut bytes)?;
-    } else {
-        File::open(path)?.take(limit).read_to_end(&mut bytes)?;
-    }
-    Ok(bytes)
 }
 
 /// Reads `--initial` as a value of the model, or as `any`.

@@ -1,15 +1,11 @@
 //! Opens a file of latencies and takes one series from it. Asks for what the file cannot say.
 
-use std::{
-    fs::File,
-    io::{self, Read},
-    path::Path,
-};
+use std::path::Path;
 
 use crate::{
     base::SimDuration,
     scenario::{file::LatencyUnit, problem::quoted},
-    system::describe_io_error,
+    system::{describe_io_error, read_limited},
 };
 
 use super::{
@@ -18,7 +14,7 @@ use super::{
     tool_output::WITHOUT_QUEUE,
 };
 
-const MAX_FILE_MIB: u64 = 32;
+const MAX_FILE_MIB: usize = 32;
 /// A longer latency is taken for a mistake in the unit.
 const MAX_LATENCY: SimDuration = SimDuration::secs(24 * 60 * 60);
 const MAX_LISTED_SERIES: usize = 20;
@@ -76,16 +72,9 @@ pub fn parse_unit(word: &str) -> Result<LatencyUnit, &'static str> {
 impl Measurement {
     /// Reads the file at `path`; `-` is standard input. `series` is a name, or a part of only one name.
     pub fn open(path: &Path, unit: Option<LatencyUnit>, series: Option<&str>) -> Result<Self, LatencyError> {
-        let mut bytes = Vec::new();
-        let mut read = |from: &mut dyn Read| from.take((MAX_FILE_MIB << 20) + 1).read_to_end(&mut bytes);
-        let read = if path == Path::new("-") {
-            read(&mut io::stdin())
-        } else {
-            File::open(path).and_then(|mut file| read(&mut file))
-        };
-        if read.map_err(|error| LatencyError::Unreadable(describe_io_error(&error)))? as u64
-            > MAX_FILE_MIB << 20
-        {
+        let bytes = read_limited(path, MAX_FILE_MIB << 20);
+        let bytes = bytes.map_err(|error| LatencyError::Unreadable(describe_io_error(&error)))?;
+        if bytes.len() > MAX_FILE_MIB << 20 {
             return Err(LatencyError::Unreadable(format!("it has more than {MAX_FILE_MIB} MiB")));
         }
         Self::parse(String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}'), unit, series)
