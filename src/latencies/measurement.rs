@@ -91,13 +91,11 @@ impl Measurement {
                 return Err(LatencyError::Refused { format, why, instead });
             }
         };
-        let mut all = read(text).map_err(|why| LatencyError::Damaged { format, why })?;
+        let damaged = |why| LatencyError::Damaged { format, why };
+        let mut all = read(text).map_err(damaged)?;
         all.retain(|series| !series.buckets.is_empty());
         if all.is_empty() {
-            return Err(LatencyError::Damaged {
-                format,
-                why: "it holds no distribution of latencies".into(),
-            });
+            return Err(damaged("it holds no distribution of latencies".into()));
         }
         let mut series = choose_series(all, series)?;
         convert_to_nanos(&mut series, unit)?;
@@ -187,49 +185,38 @@ impl LatencyError {
             OptionSyntax::Flags => format!("--{name} {value}"),
             OptionSyntax::Yaml => format!("{name}: {value}"),
         };
-        let (message, help) = match self {
-            Self::Unreadable(why) => return format!("{file} cannot be read: {why}"),
-            Self::UnknownFormat => {
-                (format!("{file} is in no known format of latencies"), ANY_TOOL.to_owned())
-            }
+        let series = option("series", "NAME");
+        match self {
+            Self::Unreadable(why) => format!("{file} cannot be read: {why}"),
+            Self::UnknownFormat => format!("{file} is in no known format of latencies\nhelp: {ANY_TOOL}"),
             Self::Refused { format, why, instead } => {
-                (format!("{file} looks like {format}: {why}"), format!("use {instead}"))
+                format!("{file} looks like {format}: {why}\nhelp: use {instead}")
             }
             Self::Damaged { format, why } => {
-                (format!("{file} looks like {format}, but {why}"), ANY_TOOL.to_owned())
+                format!("{file} looks like {format}, but {why}\nhelp: {ANY_TOOL}")
             }
-            Self::SeriesUnclear(names) if names.iter().all(String::is_empty) => (
-                format!("{file} has one series, without a name"),
-                format!("leave out `{}`", option("series", "NAME")),
-            ),
+            Self::SeriesUnclear(names) if names.iter().all(String::is_empty) => {
+                format!("{file} has one series, without a name\nhelp: leave out `{series}`")
+            }
             Self::SeriesUnclear(names) => {
-                let mut lines =
-                    vec![format!("choose with `{}`; a part of the name is enough", option("series", "NAME"))];
+                let mut lines = vec![format!("choose with `{series}`; a part of the name is enough")];
                 lines.extend(names.iter().take(MAX_LISTED_SERIES).map(|name| printable(name)));
                 let more = names.len().saturating_sub(MAX_LISTED_SERIES);
                 lines.extend((more > 0).then(|| format!("and {more} more")));
-                (format!("which series of {file} is meant?"), lines.join("\n  "))
+                format!("which series of {file} is meant?\nhelp: {}", lines.join("\n  "))
             }
             Self::UnitMissing(median) => {
-                let choice = |(_, word, nanos): (LatencyUnit, &str, f64)| {
-                    format!(
-                        "\n  {:<10} {}",
-                        option("unit", word),
-                        SimDuration::from_nanos_f64(median * nanos)
-                    )
-                };
-                (
-                    format!("{file} does not name its unit"),
-                    format!("say which; the median is then:{}", UNITS.map(choice).concat()),
+                let choices = UNITS.map(|(_, word, nanos)| {
+                    let median = SimDuration::from_nanos_f64(median * nanos);
+                    format!("\n  {:<10} {median}", option("unit", word))
+                });
+                format!(
+                    "{file} does not name its unit\nhelp: say which; the median is then:{}",
+                    choices.concat()
                 )
             }
-            Self::UnitDiffers(word) => {
-                (format!("the unit of {file} is {word}"), "give no other unit".to_owned())
-            }
-            Self::TooLong => {
-                (format!("{file} has latencies of more than a day"), "is the unit right?".to_owned())
-            }
-        };
-        format!("{message}\nhelp: {help}")
+            Self::UnitDiffers(word) => format!("the unit of {file} is {word}\nhelp: give no other unit"),
+            Self::TooLong => format!("{file} has latencies of more than a day\nhelp: is the unit right?"),
+        }
     }
 }

@@ -89,14 +89,6 @@ impl LatencySeries {
         Ok(Self { name: name.to_owned(), count, notes: Vec::new(), unit, has_any_quantile: false, buckets })
     }
 
-    pub(super) fn from_values(
-        name: &str,
-        unit: Option<LatencyUnit>,
-        values: Vec<f64>,
-    ) -> Result<Self, String> {
-        Self::from_buckets(name, unit, buckets_of_values(values))
-    }
-
     /// Takes pairs of a share and its latency, rising from 0 to 1.
     pub(super) fn from_quantiles(
         name: &str,
@@ -175,11 +167,6 @@ pub(super) fn data_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
 pub(super) fn parse_amount(word: &str, line: usize) -> Result<f64, String> {
     let amount = word.parse().ok().filter(|amount: &f64| amount.is_finite() && *amount >= 0.0);
     amount.ok_or_else(|| format!("line {line} lacks a number of 0 or more"))
-}
-
-/// The numbers that blanks divide a line into.
-pub(super) fn parse_amounts(text: &str, line: usize) -> Result<Vec<f64>, String> {
-    text.split_whitespace().map(|word| parse_amount(word, line)).collect()
 }
 
 /// A number of JSON, which may be written as a string.

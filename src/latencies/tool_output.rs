@@ -2,16 +2,14 @@
 
 use crate::scenario::file::LatencyUnit::{Ms, Us};
 
-use super::series::{
-    LatencyBucket, LatencySeries, ReadResult, buckets_of_values, data_lines, parse_amount, parse_amounts,
-};
+use super::series::{LatencyBucket, LatencySeries, ReadResult, buckets_of_values, data_lines, parse_amount};
 
 /// The series of `pgbench --rate` that is read if the user names none.
 pub(super) const WITHOUT_QUEUE: &str = "without-queue";
 
 pub(super) fn read_numbers(text: &str) -> ReadResult {
     let values = data_lines(text).map(|(number, line)| parse_amount(line, number));
-    Ok(vec![LatencySeries::from_values("", None, values.collect::<Result<_, _>>()?)?])
+    Ok(vec![LatencySeries::from_buckets("", None, buckets_of_values(values.collect::<Result<_, _>>()?))?])
 }
 
 pub(super) fn read_ping(text: &str) -> ReadResult {
@@ -30,10 +28,8 @@ pub(super) fn read_ping(text: &str) -> ReadResult {
         }
         None => Some("The summary of ping is missing, so lost pings are not counted.".to_owned()),
     };
-    Ok(vec![LatencySeries {
-        notes: Vec::from_iter(note),
-        ..LatencySeries::from_values("", Some(Ms), values)?
-    }])
+    let series = LatencySeries::from_buckets("", Some(Ms), buckets_of_values(values))?;
+    Ok(vec![LatencySeries { notes: Vec::from_iter(note), ..series }])
 }
 
 /// The host and the times of a line such as `host : 4.38 - 25.7`.
@@ -80,7 +76,8 @@ pub(super) fn read_pgbench(text: &str) -> ReadResult {
     let notes =
         Vec::from_iter((left_out > 0).then(|| format!("Skipped or failed, and left out: {left_out}.")));
     let series = |(name, values): (&str, Vec<f64>)| {
-        Ok(LatencySeries { notes: notes.clone(), ..LatencySeries::from_values(name, Some(Us), values)? })
+        let series = LatencySeries::from_buckets(name, Some(Us), buckets_of_values(values))?;
+        Ok(LatencySeries { notes: notes.clone(), ..series })
     };
     [(WITHOUT_QUEUE, without_queue), (name, whole)].into_iter().map(series).collect()
 }
@@ -127,7 +124,8 @@ pub(super) fn read_proxy_histograms(text: &str) -> ReadResult {
             (_, Some(percent)) => parse_amount(percent, number)? / 100.0,
             _ => continue,
         };
-        rows.push((share, parse_amounts(values, number)?));
+        let values = values.split_whitespace().map(|word| parse_amount(word, number));
+        rows.push((share, values.collect::<Result<_, _>>()?));
     }
     rows.sort_by(|one, other| one.0.total_cmp(&other.0));
     let mut series = Vec::new();
