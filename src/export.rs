@@ -17,7 +17,7 @@ mod words;
 
 pub use csv::csv_field;
 pub use run::{ExportError, ExportFormat, ExportedRun, find_key};
-pub use words::answer_details;
+pub use words::{answer_details, value_json};
 
 #[cfg(test)]
 mod tests;

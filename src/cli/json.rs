@@ -296,11 +296,8 @@ fn versions(held: &KeyState) -> Vec<Value> {
 
 fn value_json(value: &data::Value) -> Value {
     match value {
-        data::Value::Text(text) => (**text).into(),
-        data::Value::Number(number) => (*number).into(),
-        data::Value::Set(elements) => elements.iter().map(value_json).collect(),
         data::Value::Update(update) => json!({update.verb(): update_argument(update)}),
-        data::Value::Tombstone => Value::Null,
+        plain => export::value_json(plain),
     }
 }
 

@@ -136,13 +136,7 @@ fn point(point: Point) -> Value {
     json!({"order": point.order, "step": point.at.step, "at_ns": point.at.at.0})
 }
 
-/// A number, a text, a list of elements; null for a tombstone.
+/// An update is its text.
 fn value(value: &data::Value) -> Value {
-    match value {
-        data::Value::Text(text) => (**text).into(),
-        data::Value::Number(number) => (*number).into(),
-        data::Value::Set(elements) => elements.iter().map(self::value).collect(),
-        data::Value::Update(update) => update.to_string().into(),
-        data::Value::Tombstone => Value::Null,
-    }
+    if let data::Value::Update(update) = value { update.to_string().into() } else { words::value_json(value) }
 }

@@ -8,7 +8,7 @@ use crate::{
     action::{ClientSpec, Command},
     base::{ClientId, NodeId},
     check::{history::HistoryOutcome, run_history::FaultKind},
-    data::VersionVector,
+    data::{self, VersionVector},
     sentences::{config_text, partition_name, partition_text},
     sim::{DisplayNames, OperationOutcome, Simulation},
 };
@@ -98,4 +98,14 @@ pub(super) fn one_line(text: &str) -> String {
         }
     }
     line
+}
+
+/// A number, a text, a list of elements; null for a tombstone. Each format writes an update in its own way: here it is null.
+pub fn value_json(value: &data::Value) -> Value {
+    match value {
+        data::Value::Text(text) => (**text).into(),
+        data::Value::Number(number) => (*number).into(),
+        data::Value::Set(elements) => elements.iter().map(value_json).collect(),
+        data::Value::Update(_) | data::Value::Tombstone => Value::Null,
+    }
 }

@@ -12,13 +12,14 @@ use serde_json::Value as Json;
 
 use super::{
     problem::{HttpError, HttpResult},
-    resource::{as_json, body_error},
+    resource::body_error,
     service::ClusterService,
 };
 use crate::{
     action::{Command, HealTarget},
     base::{NodeId, SimDuration},
     check::PropertyVerdict,
+    export::value_json,
     lab::{ClockState, Snapshot},
     scenario::{ScriptStep, StepAction, StepTiming},
 };
@@ -74,7 +75,7 @@ fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
     let replicas = view.replicas.iter().map(|replica| {
         let held = view.keys.iter().zip(&replica.held).zip(&replica.owns).filter(|(_, owns)| **owns);
         let holds = held.map(|((key, held), _)| {
-            (&**key, held.versions().iter().map(|version| as_json(&version.value)).collect())
+            (&**key, held.versions().iter().map(|version| value_json(&version.value)).collect())
         });
         ReplicaSummary { holds: holds.collect(), name: &replica.name, status: replica.status.labels().0 }
     });

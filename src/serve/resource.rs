@@ -13,6 +13,7 @@ use serde_json::{Map, Value as Json};
 use super::problem::{HttpError, HttpResult};
 use crate::{
     data::{CrdtUpdate, Value, Version},
+    export::value_json,
     scenario::{file::Literal, limits::MAX_AMOUNT},
 };
 
@@ -145,7 +146,7 @@ impl Resource {
     pub(super) fn to_response(&self, versions: &[Arc<Version>]) -> HttpResult {
         let json = |value: &Value| match self.format {
             ValueFormat::Object => value_to_object(value).map(Json::Object),
-            ValueFormat::Plain => Ok(as_json(value)),
+            ValueFormat::Plain => Ok(value_json(value)),
         };
         match live_values(versions).as_slice() {
             [] => Err(HttpError::new(
@@ -173,16 +174,6 @@ pub(crate) fn json_response(json: &Json) -> Response {
 
 fn live_values(versions: &[Arc<Version>]) -> Vec<&Value> {
     versions.iter().map(|version| &version.value).filter(|value| !value.is_tombstone()).collect()
-}
-
-pub(super) fn as_json(value: &Value) -> Json {
-    match value {
-        Value::Number(number) => (*number).into(),
-        Value::Text(text) => (**text).into(),
-        Value::Set(elements) => elements.iter().map(as_json).collect(),
-        // No read returns these.
-        Value::Update(_) | Value::Tombstone => Json::Null,
-    }
 }
 
 /// The position of a syntax error, as the end of a sentence. Empty for valid JSON of another shape, for which serde's message
