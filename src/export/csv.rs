@@ -47,8 +47,7 @@ const COLUMNS: [CsvColumn; 23] = [
 pub(super) fn text(history: &RunHistory, key: Option<KeyId>, names: NameLookup<'_>) -> String {
     let mut text = String::new();
     write_row(&mut text, &COLUMNS.map(|(name, _)| name.to_owned()));
-    let selected = history.operations.iter().filter(|operation| key.is_none_or(|key| key == operation.key));
-    for operation in selected {
+    for operation in words::operations_on(history, key) {
         write_row(&mut text, &COLUMNS.map(|(_, field)| field(operation, names)));
     }
     text

@@ -2,15 +2,15 @@
 //! :type :invoke, :f :write, :value ["cart" "tea"]}`. Times are nanoseconds of the run. Each fault is two operations of
 //! the nemesis, its beginning and its end, at the same instant.
 
-use std::fmt::{Display, Write as _};
+use std::fmt::Write as _;
 
 use super::words::{self, NameLookup};
 use crate::{
     action::Command,
-    base::{KeyId, SimTime},
+    base::KeyId,
     check::{
         history::{HistoryOutcome, HistoryValue},
-        run_history::{Event, FaultKind, Phase, RunHistory, Unmodelled},
+        run_history::{Event, Fault, FaultKind, Phase, RunHistory, Unmodelled},
     },
 };
 
@@ -20,75 +20,53 @@ pub(super) fn text(
     names: NameLookup<'_>,
 ) -> Result<String, Unmodelled> {
     let modelled = history.modelled(key, names.simulation)?;
-    let mut writer = EdnWriter { text: String::new(), next_index: 0 };
+    let mut lines = Vec::new();
     let mut faults = history.faults.iter().peekable();
     for event in &modelled.events {
         while let Some(fault) =
             faults.next_if(|fault| event.order.is_some_and(|order| fault.at.order < order))
         {
-            writer.write_fault(fault.at.at.at, &fault.kind, names);
+            lines.extend(fault_fields(fault, names));
         }
-        writer.write_event(event, history);
+        lines.push(event_fields(event, history));
     }
-    for fault in faults {
-        writer.write_fault(fault.at.at.at, &fault.kind, names);
+    lines.extend(faults.flat_map(|fault| fault_fields(fault, names)));
+    let mut text = String::new();
+    for (index, fields) in lines.iter().enumerate() {
+        let _ = writeln!(text, "{{:index {index}, {fields}}}");
     }
-    Ok(writer.text)
+    Ok(text)
 }
 
-struct EdnWriter {
-    text: String,
-    next_index: u64,
+fn event_fields(event: &Event, history: &RunHistory) -> String {
+    let kind = match event.kind {
+        Phase::Invoke => ":invoke",
+        Phase::Return(HistoryOutcome::Ok) => ":ok",
+        Phase::Return(HistoryOutcome::Fail) => ":fail",
+        Phase::Return(HistoryOutcome::Unknown) => ":info",
+    };
+    let Event { at, process, function, value, .. } = event;
+    let mut fields =
+        format!(":time {}, :process {process}, :type {kind}, :f :{function}, :value {value}", at.0);
+    if let Phase::Return(HistoryOutcome::Fail | HistoryOutcome::Unknown) = event.kind
+        && let Some(operation) = event.op.and_then(|op| history.operation(op))
+        && let Some(answer) = &operation.answer
+    {
+        let _ = write!(fields, ", :error :{}", crate::sentences::outcome_name(answer).replace('_', "-"));
+    }
+    fields
 }
 
-impl EdnWriter {
-    fn write_fields(
-        &mut self,
-        at: SimTime,
-        process: impl Display,
-        kind: &str,
-        function: &str,
-        value: &HistoryValue,
-    ) {
-        let _ = write!(
-            self.text,
-            "{{:index {}, :time {}, :process {process}, :type {kind}, :f :{function}, :value {value}",
-            self.next_index, at.0
-        );
-        self.next_index += 1;
-    }
-
-    fn write_event(&mut self, event: &Event, history: &RunHistory) {
-        let kind = match event.kind {
-            Phase::Invoke => ":invoke",
-            Phase::Return(HistoryOutcome::Ok) => ":ok",
-            Phase::Return(HistoryOutcome::Fail) => ":fail",
-            Phase::Return(HistoryOutcome::Unknown) => ":info",
-        };
-        self.write_fields(event.at, event.process, kind, event.function, &event.value);
-        if let Phase::Return(HistoryOutcome::Fail | HistoryOutcome::Unknown) = event.kind
-            && let Some(operation) = event.op.and_then(|op| history.operation(op))
-            && let Some(answer) = &operation.answer
-        {
-            let _ =
-                write!(self.text, ", :error :{}", crate::sentences::outcome_name(answer).replace('_', "-"));
-        }
-        self.text.push_str("}\n");
-    }
-
-    fn write_fault(&mut self, at: SimTime, kind: &FaultKind, names: NameLookup<'_>) {
-        // The names that Jepsen's own nemeses use.
-        let function = match kind {
-            FaultKind::Partition { .. } => "start-partition",
-            FaultKind::Healed { .. } => "stop-partition",
-            FaultKind::Node { fault, .. } => fault.info().nemesis,
-            FaultKind::Turned(command) if matches!(**command, Command::Skew { .. }) => "bump-clock",
-            FaultKind::Turned(_) => "set",
-        };
-        let value = HistoryValue::Text(words::describe_fault(kind, names).1);
-        for _ in 0..2 {
-            self.write_fields(at, ":nemesis", ":info", function, &value);
-            self.text.push_str("}\n");
-        }
-    }
+fn fault_fields(fault: &Fault, names: NameLookup<'_>) -> [String; 2] {
+    // The names that Jepsen's own nemeses use.
+    let function = match &fault.kind {
+        FaultKind::Partition { .. } => "start-partition",
+        FaultKind::Healed { .. } => "stop-partition",
+        FaultKind::Node { fault, .. } => fault.info().nemesis,
+        FaultKind::Turned(command) if matches!(**command, Command::Skew { .. }) => "bump-clock",
+        FaultKind::Turned(_) => "set",
+    };
+    let (time, value) = (fault.at.at.at.0, HistoryValue::Text(words::describe_fault(&fault.kind, names).1));
+    let fields = format!(":time {time}, :process :nemesis, :type :info, :f :{function}, :value {value}");
+    [fields.clone(), fields]
 }

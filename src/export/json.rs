@@ -18,37 +18,25 @@ const SCHEMA: &str = "laggard-history/2";
 pub(super) fn text(history: &RunHistory, seed: Seed, key: Option<KeyId>, names: NameLookup<'_>) -> String {
     let simulation = names.simulation;
     let scenario = simulation.scenario();
-    let operations: Vec<Value> = history
-        .operations
-        .iter()
-        .filter(|operation| key.is_none_or(|key| key == operation.key))
-        .map(|one| operation(one, names))
-        .collect();
+    let operations: Vec<Value> =
+        words::operations_on(history, key).map(|one| operation(one, names)).collect();
     let initial: serde_json::Map<String, Value> =
         scenario.initial.iter().map(|(key, first)| (names.key(*key).to_owned(), value(first))).collect();
-    let replicas: Vec<Value> = scenario
-        .replicas
-        .iter()
-        .map(|replica| {
-            json!({"name": &*replica.name, "zone": replica.zone.as_deref(), "skew_ns": replica.skew,
-                   "drift_ppm": replica.drift})
-        })
-        .collect();
-    let clients: Vec<Value> = simulation
-        .clients()
-        .iter()
-        .enumerate()
-        .map(|(index, client)| {
-            json!({"name": names.client(ClientId::at(index)), "at": names.node(client.node), "guarantees": client.policy.guarantees})
-        })
-        .collect();
+    let replicas = scenario.replicas.iter().map(|replica| {
+        json!({"name": &*replica.name, "zone": replica.zone.as_deref(), "skew_ns": replica.skew,
+               "drift_ppm": replica.drift})
+    });
+    let clients = simulation.clients().iter().enumerate().map(|(index, client)| {
+        let name = names.client(ClientId::at(index));
+        json!({"name": name, "at": names.node(client.node), "guarantees": client.policy.guarantees})
+    });
     let document = json!({
         "schema": SCHEMA,
         "laggard": env!("CARGO_PKG_VERSION"),
         "title": scenario.title,
         "seed": seed.0,
-        "replicas": replicas,
-        "clients": clients,
+        "replicas": replicas.collect::<Value>(),
+        "clients": clients.collect::<Value>(),
         "keys": simulation.keys().iter().map(|key| &**key).collect::<Vec<_>>(),
         "initial": initial,
         "operations": operations,
@@ -106,8 +94,7 @@ fn answer_of(answer: &OperationOutcome, names: NameLookup<'_>) -> Value {
 }
 
 fn version(version: &Version, names: NameLookup<'_>) -> Value {
-    let vector: serde_json::Map<String, Value> =
-        names.vector(&version.context).into_iter().map(|(actor, counter)| (actor, counter.into())).collect();
+    let vector = Value::from_iter(names.vector(&version.context));
     json!({
         "write": version.id.to_string(),
         "value": value(&version.value),

@@ -6,8 +6,11 @@ use serde_json::{Value, json};
 
 use crate::{
     action::{ClientSpec, Command},
-    base::{ClientId, NodeId},
-    check::{history::HistoryOutcome, run_history::FaultKind},
+    base::{ClientId, KeyId, NodeId},
+    check::{
+        history::HistoryOutcome,
+        run_history::{FaultKind, RunHistory, RunOperation},
+    },
     data::{self, VersionVector},
     sentences::{config_text, partition_name, partition_text},
     sim::{DisplayNames, OperationOutcome, Simulation},
@@ -46,6 +49,11 @@ impl NameLookup<'_> {
     pub(super) fn vector(self, vector: &VersionVector) -> Vec<(String, u32)> {
         vector.entries().map(|(actor, counter)| (self.actor(actor), counter)).collect()
     }
+}
+
+/// All operations, or those on one key.
+pub(super) fn operations_on(history: &RunHistory, key: Option<KeyId>) -> impl Iterator<Item = &RunOperation> {
+    history.operations.iter().filter(move |operation| key.is_none_or(|key| key == operation.key))
 }
 
 pub(super) fn outcome_name(outcome: HistoryOutcome) -> &'static str {
