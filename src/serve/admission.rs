@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 use axum::{
     Extension,
     body::{Body, HttpBody as _},
-    extract::{Request, State},
+    extract::Request,
     http::{HeaderValue, StatusCode},
     middleware::Next,
     response::Response,
@@ -18,7 +18,7 @@ use super::{
     answer::SESSION,
     place_limits::{BusyGuard, ClusterRoom, PlaceRefusal, REFILL_SECS},
     problem::{HttpError, HttpResult},
-    service::ClusterService,
+    service::{ClusterService, ServiceState},
 };
 use crate::{
     classroom::{
@@ -45,11 +45,7 @@ pub(crate) async fn join(
 }
 
 /// Keeps a participant's place busy during a request, and as long as the stream of its page is open.
-pub(super) async fn track_participant(
-    State(service): State<Arc<ClusterService>>,
-    request: Request,
-    next: Next,
-) -> Response {
+pub(super) async fn track_participant(service: ServiceState, request: Request, next: Next) -> Response {
     let token = cookie(request.headers(), TOKEN_COOKIE);
     let token = token.filter(|token| service.class.state().by_token(token).is_some());
     let guard = token.map(|token| service.place_limits().visit(token));
@@ -63,7 +59,7 @@ pub(super) async fn track_participant(
 
 /// Puts the [`HttpSession`] of a request into its extensions, and the secret into the response.
 pub(super) async fn attach_session(
-    State(service): State<Arc<ClusterService>>,
+    service: ServiceState,
     Extension(address): Extension<StudentAddress>,
     mut request: Request,
     next: Next,

@@ -1,10 +1,10 @@
 //! The cluster itself: `GET /state`, `POST /wait`, and a POST for each fault and setting, in the words of presets.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::collections::BTreeMap;
 
 use axum::{
-    extract::{self, rejection::StringRejection},
-    http::Uri,
+    extract::rejection::StringRejection,
+    http::{StatusCode, Uri},
     response::{IntoResponse, Response},
 };
 use serde::Serialize;
@@ -13,14 +13,14 @@ use serde_json::Value as Json;
 use super::{
     problem::{HttpError, HttpResult},
     resource::body_error,
-    service::ClusterService,
+    service::ServiceState,
 };
 use crate::{
     action::{Command, HealTarget},
     base::{NodeId, SimDuration},
     check::PropertyVerdict,
     export::value_json,
-    lab::{ClockState, Snapshot},
+    lab::{ClockMode, ClockState, CommandSource, Snapshot},
     scenario::{ScriptStep, StepAction, StepTiming},
 };
 
@@ -59,7 +59,7 @@ struct ReplicaSummary<'a> {
     status: &'static str,
 }
 
-pub(super) async fn state(extract::State(service): extract::State<Arc<ClusterService>>) -> Response {
+pub(super) async fn state(service: ServiceState) -> Response {
     let snapshot = service.fresh_snapshot().await;
     axum::Json(summarize(&snapshot)).into_response()
 }
@@ -91,7 +91,7 @@ fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
 
 /// Runs a step of a preset: the path is its name, the body what a preset has behind the colon.
 pub(super) async fn apply_step(
-    extract::State(service): extract::State<Arc<ClusterService>>,
+    service: ServiceState,
     uri: Uri,
     body: Result<String, StringRejection>,
 ) -> HttpResult {
@@ -111,22 +111,24 @@ pub(super) async fn apply_step(
         ("leave", _, Some((client, _))) => vec![Command::Leave(client)],
         _ => parse_step(&snapshot, step_name, &body)?,
     };
-    service.execute(commands).await?;
+    service.handle.command(commands, CommandSource::Key("POST".into())).await?;
     if step_name == "leave" {
         service.class.end_session(name);
     }
     Ok("OK\n".into_response())
 }
 
-/// The body is a duration as presets write it: `5s`.
-pub(super) async fn wait(
-    extract::State(service): extract::State<Arc<ClusterService>>,
-    body: Result<String, StringRejection>,
-) -> HttpResult {
+/// Advances the clock of `laggard serve --when-asked`. The body is a duration as presets write it: `5s`.
+pub(super) async fn wait(service: ServiceState, body: Result<String, StringRejection>) -> HttpResult {
     let body = body.map_err(|error| body_error(error.status()))?;
     let span = serde_yaml::from_str::<SimDuration>(body.trim()).ok().filter(|span| *span <= MAX_WAIT);
     let advice = format!("Send a number with its unit, at most {MAX_WAIT}: 500ms, 5s, 2min.");
-    service.wait(span.ok_or_else(|| HttpError::bad_request("That is no span of time.", advice))?).await?;
+    let span = span.ok_or_else(|| HttpError::bad_request("That is no span of time.", advice))?;
+    if service.clock_mode == ClockMode::WallClock {
+        let advice = "Wait, or serve the cluster with --when-asked.";
+        return Err(HttpError::new(StatusCode::CONFLICT, "Time passes by itself here.", advice));
+    }
+    service.handle.clone().wait(span).await?;
     Ok("OK\n".into_response())
 }
 

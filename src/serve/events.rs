@@ -1,24 +1,23 @@
 //! `GET /events`: the sentences of the log, as they happen (server-sent events). Each event has the name of its kind and the
 //! number of its step as id. After a lost connection the browser sends the last id and misses nothing.
 
-use std::{convert::Infallible, sync::Arc, time::Duration};
+use std::{convert::Infallible, time::Duration};
 
 use axum::{
     body::{Body, Bytes},
-    extract::State,
     http::{HeaderMap, header},
     response::{IntoResponse as _, Response},
 };
 use futures_util::{StreamExt as _, stream};
 use tokio::time::timeout;
 
-use super::{news::events_since, service::ClusterService};
+use super::{news::events_since, service::ServiceState};
 
 /// An empty comment keeps a silent connection open.
 const KEEP_ALIVE: &[u8] = b":\n\n";
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(15);
 
-pub(super) async fn events(State(service): State<Arc<ClusterService>>, headers: HeaderMap) -> Response {
+pub(super) async fn events(service: ServiceState, headers: HeaderMap) -> Response {
     let snapshot = service.fresh_snapshot().await;
     let batches = service.events.subscribe();
     let last = headers.get("last-event-id").and_then(|id| id.to_str().ok()?.parse().ok());

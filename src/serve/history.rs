@@ -1,10 +1,8 @@
 //! `GET /history`: every operation and fault up to now, in the formats of `laggard export`. The server replays the session for
 //! it, beside the running one.
 
-use std::sync::Arc;
-
 use axum::{
-    extract::{Query, State, rejection::QueryRejection},
+    extract::{Query, rejection::QueryRejection},
     http::{StatusCode, header},
     response::IntoResponse as _,
 };
@@ -13,7 +11,7 @@ use tokio::task::spawn_blocking;
 
 use super::{
     problem::{HttpError, HttpResult},
-    service::ClusterService,
+    service::ServiceState,
 };
 use crate::export::{ExportError, ExportFormat, ExportedRun};
 
@@ -27,7 +25,7 @@ pub(super) struct HistoryQuery {
 }
 
 pub(super) async fn history(
-    State(service): State<Arc<ClusterService>>,
+    service: ServiceState,
     query: Result<Query<HistoryQuery>, QueryRejection>,
 ) -> HttpResult {
     let Query(HistoryQuery { format, key }) = query.map_err(|_| {

@@ -1,17 +1,16 @@
 //! `GET /metrics`: the run in numbers for Prometheus (text format 0.0.4). An undo takes counts back, which looks like a restart.
 
-use std::{fmt::Write as _, sync::Arc};
+use std::fmt::Write as _;
 
 use axum::{
-    extract::State,
     http::header,
     response::{IntoResponse, Response},
 };
 
-use super::service::ClusterService;
+use super::service::ServiceState;
 use crate::{base::SimDuration, lab::Snapshot, sim::NodeStatus};
 
-pub(super) async fn metrics(State(service): State<Arc<ClusterService>>) -> Response {
+pub(super) async fn metrics(service: ServiceState) -> Response {
     let content_type = [(header::CONTENT_TYPE, "text/plain; version=0.0.4")];
     let snapshot = service.fresh_snapshot().await;
     let shown = snapshot.key_or_focus(&service.class.state().screen.key);

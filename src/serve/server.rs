@@ -4,7 +4,7 @@ use std::{io, net::TcpListener, sync::Arc};
 
 use axum::{
     Router,
-    extract::{Request, State},
+    extract::Request,
     http::StatusCode,
     middleware::{self, Next},
     response::Response,
@@ -19,7 +19,7 @@ use super::{
     events, history, metrics, openapi,
     problem::HttpError,
     routes,
-    service::ClusterService,
+    service::{ClusterService, ServiceState},
 };
 use crate::{
     action::NodeFault,
@@ -59,10 +59,10 @@ pub async fn run(
 ) -> io::Result<()> {
     listener.set_nonblocking(true)?;
     let listener = tokio::net::TcpListener::from_std(listener)?;
-    let service = Arc::new(ClusterService::new(handle.clone(), server.clock, Arc::clone(&class)));
+    let service = Arc::new(ClusterService::new(handle, server.clock, Arc::clone(&class)));
     tokio::spawn(expire_places(Arc::clone(&service)));
     let pass = random_token().map_err(|error| io::Error::other(error.detail))?;
-    let control = Arc::new(AccessControl { server, class: Arc::clone(&class), pass });
+    let control = Arc::new(AccessControl { server, class, pass });
     let sessions = middleware::from_fn_with_state(Arc::clone(&service), attach_session);
     let routes = endpoints()
         .fold(Router::new(), |router, (path, handlers)| {
@@ -80,7 +80,7 @@ pub async fn run(
             HttpError::new(StatusCode::METHOD_NOT_ALLOWED, "That address takes another method.", advice)
         })
         .layer(middleware::from_fn_with_state(Arc::clone(&service), track_participant))
-        .layer(middleware::from_fn_with_state((class, handle), keep_class))
+        .layer(middleware::from_fn_with_state(Arc::clone(&service), keep_class))
         .layer(middleware::from_fn(read_body))
         .layer(middleware::from_fn_with_state(control, authorize))
         .with_state(service);
@@ -89,15 +89,11 @@ pub async fn run(
 }
 
 /// A name, a vote or a session is in the journal before its answer goes out.
-async fn keep_class(
-    State((class, handle)): State<(Arc<Classroom>, ActorHandle)>,
-    request: Request,
-    next: Next,
-) -> Response {
-    let before = class.state();
+async fn keep_class(service: ServiceState, request: Request, next: Next) -> Response {
+    let before = service.class.state();
     let response = next.run(request).await;
-    if !Arc::ptr_eq(&before, &class.state()) {
-        handle.append_journal().await;
+    if !Arc::ptr_eq(&before, &service.class.state()) {
+        service.handle.append_journal().await;
     }
     response
 }

@@ -7,7 +7,7 @@ use std::{
 };
 
 use axum::{
-    extract::{FromRequestParts, Query},
+    extract::{FromRequestParts, Query, State},
     http::{HeaderMap, HeaderName, StatusCode, request::Parts},
 };
 use serde::Deserialize;
@@ -29,7 +29,7 @@ use crate::{
         CausalContext, ClientSpec, Command, ConsistencyLevel, GuaranteeFallback, KeyOperation, OperationKind,
         ReadConsistency, RoutingPolicy, SessionGuarantee,
     },
-    base::{ClientId, NodeId, SimDuration},
+    base::{ClientId, NodeId},
     check::run_history::RunOperation,
     classroom::{
         participants::{Classroom, HttpSession, Participant, ParticipantClients, PlaceKind},
@@ -45,7 +45,7 @@ use crate::{
 
 #[derive(Debug)]
 pub(crate) struct ClusterService {
-    handle: ActorHandle,
+    pub(super) handle: ActorHandle,
     pub(super) clock_mode: ClockMode,
     pub(crate) class: Arc<Classroom>,
     pub(crate) copy_operations: CopyOperations,
@@ -59,6 +59,9 @@ pub(crate) struct ClusterService {
     /// Shared texts, because the log has each of them thousands of times.
     command_sources: [CommandSource; 5],
 }
+
+/// The service as an argument of a handler.
+pub(crate) type ServiceState = State<Arc<ClusterService>>;
 
 /// The query of a request for a key.
 #[derive(Debug, Deserialize)]
@@ -217,11 +220,6 @@ impl ClusterService {
         Ok(CompletedOperation { operation, headers, place: OperationPlace::Copy })
     }
 
-    /// Runs commands as the keys of the screen do.
-    pub(super) async fn execute(&self, commands: Vec<Command>) -> HttpResult<()> {
-        Ok(self.handle.command(commands, CommandSource::Key("POST".into())).await?)
-    }
-
     /// Removes a former participant's client. While the screen shows the past the client stays, until another
     /// participant takes its name.
     pub(crate) async fn remove_client(&self, participant: &Participant) {
@@ -238,15 +236,6 @@ impl ClusterService {
             // The cluster refuses to remove its last client.
             let _ = self.handle.command(vec![Command::Leave(client)], source).await;
         }
-    }
-
-    /// Advances the clock of `laggard serve --when-asked`.
-    pub(super) async fn wait(&self, span: SimDuration) -> HttpResult<()> {
-        if self.clock_mode == ClockMode::WallClock {
-            let advice = "Wait, or serve the cluster with --when-asked.";
-            return Err(HttpError::new(StatusCode::CONFLICT, "Time passes by itself here.", advice));
-        }
-        Ok(self.handle.clone().wait(span).await?)
     }
 
     fn request_context(&self, parts: &Parts) -> HttpResult<RequestContext> {

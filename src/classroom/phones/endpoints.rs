@@ -1,12 +1,11 @@
 //! The page on a phone and what it asks: join and leave, read and write, vote, and a stream of changes. The speaker's notes
 //! have a page, too.
 
-use std::{convert::Infallible, sync::Arc};
+use std::convert::Infallible;
 
 use axum::{
     Extension,
     body::Bytes,
-    extract::State,
     http::{HeaderMap, StatusCode, header},
     response::{
         IntoResponse as _, Response,
@@ -33,7 +32,7 @@ use crate::{
         admission,
         problem::{HttpError, HttpResult},
         resource::{json_error_text, json_response},
-        service::{ClusterService, CompletedOperation, OperationPlace, RequestContext},
+        service::{CompletedOperation, OperationPlace, RequestContext, ServiceState},
     },
     terminal::svg::escape_xml,
 };
@@ -61,7 +60,7 @@ pub(crate) async fn page() -> HttpResult {
 }
 
 /// Only the teacher's code opens this page.
-pub(crate) async fn notes(State(service): State<Arc<ClusterService>>) -> Response {
+pub(crate) async fn notes(service: ServiceState) -> Response {
     let snapshot = service.snapshot();
     let title = escape_xml(&snapshot.scenario.title);
     let rows = SpeakerNotes::of(&snapshot.scenario, snapshot.script.next).rows();
@@ -95,7 +94,7 @@ pub(crate) struct JoinRequest {
 
 /// Adds a participant. A phone that has joined already keeps its name.
 pub(crate) async fn join(
-    State(service): State<Arc<ClusterService>>,
+    service: ServiceState,
     Extension(address): Extension<StudentAddress>,
     headers: HeaderMap,
     body: Bytes,
@@ -111,7 +110,7 @@ pub(crate) async fn join(
 }
 
 /// Removes the participant and its client: name and place are free again.
-pub(crate) async fn leave(State(service): State<Arc<ClusterService>>, headers: HeaderMap) -> HttpResult {
+pub(crate) async fn leave(service: ServiceState, headers: HeaderMap) -> HttpResult {
     let participant = require_participant(&service.class, &headers)?;
     service.class.leave(&participant.token);
     service.remove_client(&participant).await;
@@ -127,11 +126,7 @@ pub(crate) struct VoteRequest {
     choice: usize,
 }
 
-pub(crate) async fn vote(
-    State(service): State<Arc<ClusterService>>,
-    headers: HeaderMap,
-    body: Bytes,
-) -> HttpResult {
+pub(crate) async fn vote(service: ServiceState, headers: HeaderMap, body: Bytes) -> HttpResult {
     let VoteRequest { choice } = parse_body(&body, r#"{"choice": 0}"#)?;
     let participant = require_participant(&service.class, &headers)?;
     if service.class.vote(&participant.token, choice) {
@@ -156,7 +151,7 @@ pub(crate) struct OperationRequest {
 
 /// Reads or writes the key on the screen, or the participant's own.
 pub(crate) async fn read_or_write(
-    State(service): State<Arc<ClusterService>>,
+    service: ServiceState,
     headers: HeaderMap,
     request: RequestContext,
     body: Bytes,
@@ -210,7 +205,7 @@ fn parse_body<T: DeserializeOwned>(body: &[u8], example: &str) -> Result<T, Http
 
 /// Sends a phone's state whenever it changes. A vote changes the state of its own phone only.
 pub(crate) async fn follow(
-    State(service): State<Arc<ClusterService>>,
+    service: ServiceState,
     headers: HeaderMap,
 ) -> Sse<impl Stream<Item = Result<Event, Infallible>>> {
     let token = cookie(&headers, TOKEN_COOKIE).map(str::to_owned);
