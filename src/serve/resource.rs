@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use axum::{
-    extract::{FromRequestParts, Path},
+    extract::{FromRequestParts as _, Path},
     http::{StatusCode, header, request::Parts},
     response::{IntoResponse, Response},
 };
@@ -86,12 +86,10 @@ pub(super) const MAX_BODY: usize = 4_096;
 /// Profiles have addresses below this path.
 const USERS_PATH: &str = "/users/";
 
-impl<S: Send + Sync> FromRequestParts<S> for Resource {
-    type Rejection = HttpError;
-
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> HttpResult<Self> {
+impl Resource {
+    pub(super) async fn of(parts: &mut Parts) -> HttpResult<Self> {
         let is_profile = parts.uri.path().starts_with(USERS_PATH);
-        let Path(name) = Path::<String>::from_request_parts(parts, state).await.map_err(|_| {
+        let Path(name) = Path::<String>::from_request_parts(parts, &()).await.map_err(|_| {
             HttpError::bad_request("That name is no text.", "Write it in UTF-8, percent-encoded.")
         })?;
         Ok(if is_profile {
@@ -100,9 +98,7 @@ impl<S: Send + Sync> FromRequestParts<S> for Resource {
             Self { key: name, format: ValueFormat::Plain }
         })
     }
-}
 
-impl Resource {
     /// The value in the body of a PUT.
     pub(super) fn parse_value(&self, body: &[u8]) -> HttpResult<Value> {
         match self.format {

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use axum::{
     body::Bytes,
-    extract::State,
-    http::{HeaderMap, StatusCode, header},
+    extract::FromRequestParts,
+    http::{HeaderMap, StatusCode, header, request::Parts},
     response::{IntoResponse, Response},
 };
 
@@ -23,17 +23,29 @@ use crate::{
     sim::CommandError,
 };
 
-pub(super) async fn get(
-    State(service): State<Arc<ClusterService>>,
+/// A request for a key, with everything that its handler needs.
+pub(super) struct KeyRequest {
+    service: Arc<ClusterService>,
     resource: Resource,
-    request: RequestContext,
-    request_headers: HeaderMap,
-) -> HttpResult {
-    let CompletedOperation { operation, headers, .. } =
-        service.run_operation(&request, &resource.key, KeyOperation::Read).await?;
+    context: RequestContext,
+    headers: HeaderMap,
+}
+
+impl FromRequestParts<Arc<ClusterService>> for KeyRequest {
+    type Rejection = HttpError;
+
+    async fn from_request_parts(parts: &mut Parts, service: &Arc<ClusterService>) -> HttpResult<Self> {
+        let (resource, context) = (Resource::of(parts).await?, service.request_context(parts)?);
+        Ok(Self { service: Arc::clone(service), resource, context, headers: parts.headers.clone() })
+    }
+}
+
+pub(super) async fn get(request: KeyRequest) -> HttpResult {
+    let CompletedOperation { operation, headers, .. } = request.run(KeyOperation::Read).await?;
     // A 404 has the headers, too: the empty answer may be a stale one.
-    let response = resource.to_response(operation.versions()).unwrap_or_else(HttpError::into_response);
-    if response.status() == StatusCode::OK && is_not_modified(&request_headers, &headers) {
+    let response =
+        request.resource.to_response(operation.versions()).unwrap_or_else(HttpError::into_response);
+    if response.status() == StatusCode::OK && is_not_modified(&request.headers, &headers) {
         return Ok((StatusCode::NOT_MODIFIED, headers).into_response());
     }
     Ok((headers, response).into_response())
@@ -47,55 +59,36 @@ fn is_not_modified(request_headers: &HeaderMap, response_headers: &HeaderMap) ->
     tags.split(',').map(str::trim).any(|tag| tag == "*" || Some(tag.trim_start_matches("W/")) == found)
 }
 
-pub(super) async fn put(
-    State(service): State<Arc<ClusterService>>,
-    resource: Resource,
-    request: RequestContext,
-    headers: HeaderMap,
-    body: Bytes,
-) -> HttpResult {
-    let value = resource.parse_value(&body)?;
-    let context = write_context(&headers, &service, &resource, &request).await?;
-    write(&service, &resource, &request, value, context).await
+pub(super) async fn put(request: KeyRequest, body: Bytes) -> HttpResult {
+    let value = request.resource.parse_value(&body)?;
+    request.write(value, request.write_context().await?).await
 }
 
-pub(super) async fn delete(
-    State(service): State<Arc<ClusterService>>,
-    resource: Resource,
-    request: RequestContext,
-    headers: HeaderMap,
-) -> HttpResult {
-    let context = write_context(&headers, &service, &resource, &request).await?;
-    write(&service, &resource, &request, Value::Tombstone, context).await
+pub(super) async fn delete(request: KeyRequest) -> HttpResult {
+    request.write(Value::Tombstone, request.write_context().await?).await
 }
 
 /// Counters and sets change at the replica. An object is read, merged, and written at the same replica. Without `If-Match`,
 /// another client may write in between.
-pub(super) async fn patch(
-    State(service): State<Arc<ClusterService>>,
-    resource: Resource,
-    request: RequestContext,
-    headers: HeaderMap,
-    patch: Bytes,
-) -> HttpResult {
+pub(super) async fn patch(mut request: KeyRequest, patch: Bytes) -> HttpResult {
+    let headers = &request.headers;
     if headers.contains_key(CONTEXT) {
         let advice = "Leave out Laggard-Context, or send the whole value with PUT.";
         return Err(HttpError::bad_request("A PATCH takes no context.", advice));
     }
-    if let Some(update) = resource.parse_update(&patch)? {
+    if let Some(update) = request.resource.parse_update(&patch)? {
         if headers.contains_key(header::IF_MATCH) || headers.contains_key(header::IF_NONE_MATCH) {
             let advice = "Leave out If-Match and If-None-Match.";
             return Err(HttpError::bad_request("A change of a counter or a set takes no condition.", advice));
         }
-        let action = KeyOperation::Update(update);
-        return Ok(write_response(service.run_operation(&request, &resource.key, action).await?));
+        return request.run(KeyOperation::Update(update)).await.map(write_response);
     }
-    let precondition = parse_precondition(&headers, &resource, &service).await?;
+    let precondition = request.precondition().await?;
     let (held, at) = match precondition {
-        None => read_versions(&service, &resource, &request).await?,
+        None => request.read_versions(&request.context).await?,
         Some(WritePrecondition::Version(expected)) => {
-            let read = request.clone().at_leader(&service.snapshot().view);
-            let (held, at) = read_versions(&service, &resource, &read).await?;
+            let read = request.context.clone().at_leader(&request.service.snapshot().view);
+            let (held, at) = request.read_versions(&read).await?;
             // The patch must merge into the named version. The leader judges again when it writes.
             if !held.iter().map(|version| version.id).eq([expected]) {
                 return Err(version_mismatch(expected));
@@ -104,91 +97,77 @@ pub(super) async fn patch(
         }
         Some(_) => (Vec::new(), None),
     };
-    let request = if at.is_some() { request.with_replica(at) } else { request };
+    request.context.at = at.or(request.context.at);
     let value = Resource::apply_patch(&held, &patch)?;
     let context = precondition.map_or(CausalContext::Last, CausalContext::Conditional);
-    write(&service, &resource, &request, value, context).await
+    request.write(value, context).await
 }
 
-/// The versions that a read returns, and the replica that it asked. Neither for a key that does not exist.
-async fn read_versions(
-    service: &ClusterService,
-    resource: &Resource,
-    request: &RequestContext,
-) -> HttpResult<(Vec<Arc<Version>>, Option<NodeId>)> {
-    match service.run_operation(request, &resource.key, KeyOperation::Read).await {
-        Ok(CompletedOperation { operation, .. }) => {
-            Ok((operation.versions().to_vec(), operation.contacts.last().copied()))
-        }
-        Err(problem) if problem.is_not_found() => Ok((Vec::new(), None)),
-        Err(problem) => Err(problem),
+impl KeyRequest {
+    async fn run(&self, action: KeyOperation) -> HttpResult<CompletedOperation> {
+        self.service.run_operation(&self.context, &self.resource.key, action).await
     }
-}
 
-async fn write(
-    service: &ClusterService,
-    resource: &Resource,
-    request: &RequestContext,
-    value: Value,
-    context: CausalContext,
-) -> HttpResult {
-    let action = KeyOperation::Write { value, context, stamp: None };
-    Ok(write_response(service.run_operation(request, &resource.key, action).await?))
+    async fn write(&self, value: Value, context: CausalContext) -> HttpResult {
+        self.run(KeyOperation::Write { value, context, stamp: None }).await.map(write_response)
+    }
+
+    /// The versions that a read returns, and the replica that it asked. Neither for a key that does not exist.
+    async fn read_versions(&self, read: &RequestContext) -> HttpResult<(Vec<Arc<Version>>, Option<NodeId>)> {
+        match self.service.run_operation(read, &self.resource.key, KeyOperation::Read).await {
+            Ok(CompletedOperation { operation, .. }) => {
+                Ok((operation.versions().to_vec(), operation.contacts.last().copied()))
+            }
+            Err(problem) if problem.is_not_found() => Ok((Vec::new(), None)),
+            Err(problem) => Err(problem),
+        }
+    }
+
+    /// The condition of a write, or else its causal context.
+    async fn write_context(&self) -> HttpResult<CausalContext> {
+        if let Some(precondition) = self.precondition().await? {
+            return Ok(CausalContext::Conditional(precondition));
+        }
+        let Some(text) = self.headers.get(CONTEXT) else { return Ok(self.context.causal_context()) };
+        // An older snapshot may lack writes that the client has seen.
+        context::parse_context(text, &self.resource.key, &*self.service.fresh_snapshot().await)
+    }
+
+    /// The condition in `If-Match` or `If-None-Match`. An error if no leader can judge it.
+    async fn precondition(&self) -> HttpResult<Option<WritePrecondition>> {
+        let lines = |name| self.headers.get_all(name).iter().collect::<Vec<_>>();
+        let precondition = match (&*lines(header::IF_NONE_MATCH), &*lines(header::IF_MATCH)) {
+            ([], []) => return Ok(None),
+            ([any], []) if *any == "*" => WritePrecondition::Absent,
+            ([], [tag]) => {
+                let name = tag.to_str().ok().and_then(|tag| tag.strip_prefix("\"w")?.strip_suffix('"'));
+                let write = name.and_then(|number| number.parse().ok()).map(WriteId);
+                let advice = "Send the ETag of an answer as it stands, with its quotes: If-Match: \"w3\"";
+                let write = write.ok_or_else(|| HttpError::bad_request("That names no version.", advice))?;
+                WritePrecondition::Version(write)
+            }
+            _ => {
+                return Err(HttpError::bad_request(
+                    "A write takes one condition: that nothing is there, or that a certain version is.",
+                    "Send If-None-Match: * or If-Match: ETAG.",
+                ));
+            }
+        };
+        if !self.service.snapshot().view.settings.protocol.has_conditional_writes() {
+            return Err(CallError::from(CommandError::NoConditionalWrites).into());
+        }
+        match precondition {
+            // The write would create the key before the leader refuses it.
+            WritePrecondition::Version(expected) if !self.service.has_key(&self.resource.key).await => {
+                Err(version_mismatch(expected))
+            }
+            _ => Ok(Some(precondition)),
+        }
+    }
 }
 
 fn write_response(done: CompletedOperation) -> Response {
     (done.headers, "OK\n").into_response()
-}
-
-/// The condition of a write, or else its causal context.
-async fn write_context(
-    headers: &HeaderMap,
-    service: &ClusterService,
-    resource: &Resource,
-    request: &RequestContext,
-) -> HttpResult<CausalContext> {
-    if let Some(precondition) = parse_precondition(headers, resource, service).await? {
-        return Ok(CausalContext::Conditional(precondition));
-    }
-    let Some(text) = headers.get(CONTEXT) else { return Ok(request.causal_context()) };
-    // An older snapshot may lack writes that the client has seen.
-    context::parse_context(text, &resource.key, &*service.fresh_snapshot().await)
-}
-
-/// The condition in `If-Match` or `If-None-Match`. An error if no leader can judge it.
-async fn parse_precondition(
-    headers: &HeaderMap,
-    resource: &Resource,
-    service: &ClusterService,
-) -> HttpResult<Option<WritePrecondition>> {
-    let lines = |name| headers.get_all(name).iter().collect::<Vec<_>>();
-    let precondition = match (&*lines(header::IF_NONE_MATCH), &*lines(header::IF_MATCH)) {
-        ([], []) => return Ok(None),
-        ([any], []) if *any == "*" => WritePrecondition::Absent,
-        ([], [tag]) => {
-            let name = tag.to_str().ok().and_then(|tag| tag.strip_prefix("\"w")?.strip_suffix('"'));
-            let write = name.and_then(|number| number.parse().ok()).map(WriteId);
-            let advice = "Send the ETag of an answer as it stands, with its quotes: If-Match: \"w3\"";
-            let write = write.ok_or_else(|| HttpError::bad_request("That names no version.", advice))?;
-            WritePrecondition::Version(write)
-        }
-        _ => {
-            return Err(HttpError::bad_request(
-                "A write takes one condition: that nothing is there, or that a certain version is.",
-                "Send If-None-Match: * or If-Match: ETAG.",
-            ));
-        }
-    };
-    if !service.snapshot().view.settings.protocol.has_conditional_writes() {
-        return Err(CallError::from(CommandError::NoConditionalWrites).into());
-    }
-    match precondition {
-        // The write would create the key before the leader refuses it.
-        WritePrecondition::Version(expected) if !service.has_key(&resource.key).await => {
-            Err(version_mismatch(expected))
-        }
-        _ => Ok(Some(precondition)),
-    }
 }
 
 fn version_mismatch(expected: WriteId) -> HttpError {

@@ -7,7 +7,7 @@ use std::{
 };
 
 use axum::{
-    extract::{FromRequestParts, Query, State},
+    extract::{Query, State},
     http::{HeaderMap, HeaderName, StatusCode, request::Parts},
 };
 use serde::Deserialize;
@@ -80,7 +80,7 @@ pub(crate) struct RequestContext {
     participant: Option<Arc<ParticipantClients>>,
     /// As in [`StudentAddress`].
     address: Option<IpAddr>,
-    at: Option<NodeId>,
+    pub(super) at: Option<NodeId>,
     level: Option<ConsistencyLevel>,
     /// Real time that the caller waits, also for a paused clock.
     max_wait: Option<Duration>,
@@ -238,7 +238,7 @@ impl ClusterService {
         }
     }
 
-    fn request_context(&self, parts: &Parts) -> HttpResult<RequestContext> {
+    pub(crate) fn request_context(&self, parts: &Parts) -> HttpResult<RequestContext> {
         let Ok(Query(options)) = Query::<RequestOptions>::try_from_uri(&parts.uri) else {
             let advice = "There are client=NAME, at=REPLICA and level=LEVEL, joined by &.";
             return Err(HttpError::bad_request("The server does not know this query.", advice));
@@ -289,11 +289,6 @@ impl ClusterService {
 }
 
 impl RequestContext {
-    /// The same request to a certain replica.
-    pub(super) fn with_replica(self, at: Option<NodeId>) -> Self {
-        Self { at, ..self }
-    }
-
     /// The same request as a read of the leader's version, unless it names a replica or a level of its own.
     pub(super) fn at_leader(self, view: &ClusterView) -> Self {
         let strong = ConsistencyLevel::Fresh(ReadConsistency::Strong);
@@ -308,14 +303,6 @@ impl RequestContext {
     /// The context of a write that names none.
     pub(super) fn causal_context(&self) -> CausalContext {
         if *self.client.name == *ANYONE { CausalContext::None } else { CausalContext::Last }
-    }
-}
-
-impl FromRequestParts<Arc<ClusterService>> for RequestContext {
-    type Rejection = HttpError;
-
-    async fn from_request_parts(parts: &mut Parts, service: &Arc<ClusterService>) -> HttpResult<Self> {
-        service.request_context(parts)
     }
 }
 

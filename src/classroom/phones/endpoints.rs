@@ -6,7 +6,7 @@ use std::convert::Infallible;
 use axum::{
     Extension,
     body::Bytes,
-    http::{HeaderMap, StatusCode, header},
+    http::{HeaderMap, StatusCode, header, request::Parts},
     response::{
         IntoResponse as _, Response,
         sse::{Event, KeepAlive, Sse},
@@ -32,7 +32,7 @@ use crate::{
         admission,
         problem::{HttpError, HttpResult},
         resource::{json_error_text, json_response},
-        service::{CompletedOperation, OperationPlace, RequestContext, ServiceState},
+        service::{CompletedOperation, OperationPlace, ServiceState},
     },
     terminal::svg::escape_xml,
 };
@@ -150,14 +150,10 @@ pub(crate) struct OperationRequest {
 }
 
 /// Reads or writes the key on the screen, or the participant's own.
-pub(crate) async fn read_or_write(
-    service: ServiceState,
-    headers: HeaderMap,
-    request: RequestContext,
-    body: Bytes,
-) -> HttpResult {
+pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Bytes) -> HttpResult {
+    let request = service.request_context(&parts)?;
     let OperationRequest { write, own } = parse_body(&body, r#"{"write": "green"}, or {} to read"#)?;
-    let participant = require_participant(&service.class, &headers)?;
+    let participant = require_participant(&service.class, &parts.headers)?;
     let (snapshot, class) = (service.snapshot(), service.class.state());
     let is_own_key = own || (write.is_some() && snapshot.script.phones == PhoneAccess::OwnKey);
     let shown = snapshot.key_or_focus(&class.screen.key);
