@@ -154,12 +154,8 @@ impl AccessControl {
         check_origin(request, &self.server)?;
         if let Some(codes) = codes.filter(|_| !is_admitted) {
             let checked = peer.wait_for_code_check(&sent_codes, &codes.join).await;
-            checked.map_err(|TooManyGuesses| {
-                HttpError::too_many_requests(
-                    GUESS_DELAY.as_secs(),
-                    "Too many wrong codes came from your address.",
-                )
-            })?;
+            let detail = "Too many wrong codes came from your address.";
+            checked.map_err(|TooManyGuesses| HttpError::too_many_requests(GUESS_DELAY.as_secs(), detail))?;
         }
         let required = required_role(&request.method, request.uri.path());
         if role < required { Err(access_denied(role)) } else { Ok(role) }
@@ -199,20 +195,17 @@ fn required_role(method: &Method, path: &str) -> AccessRole {
 }
 
 fn access_denied(role: AccessRole) -> HttpError {
-    let (status, detail, advice) = if role == AccessRole::Student {
-        (
-            StatusCode::FORBIDDEN,
-            "A class reads and writes values; everything else is for the teacher.",
-            "Bring the admin code: laggard said at its start where it is, and Enter in its view J copies it.",
-        )
-    } else {
-        (
-            StatusCode::UNAUTHORIZED,
-            "This cluster is open to a network, so each request needs a code. This one has none, or a wrong one.",
-            "The code stands on the screen of the class: add ?code=CODE, or the header Authorization: Bearer CODE.",
-        )
-    };
-    HttpError::new(status, detail, advice)
+    if role == AccessRole::Student {
+        let detail = "A class reads and writes values; everything else is for the teacher.";
+        let advice =
+            "Bring the admin code: laggard said at its start where it is, and Enter in its view J copies it.";
+        return HttpError::new(StatusCode::FORBIDDEN, detail, advice);
+    }
+    HttpError::new(
+        StatusCode::UNAUTHORIZED,
+        "This cluster is open to a network, so each request needs a code. This one has none, or a wrong one.",
+        "The code stands on the screen of the class: add ?code=CODE, or the header Authorization: Bearer CODE.",
+    )
 }
 
 /// The codes in the query, in a header and in a cookie.

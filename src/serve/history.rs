@@ -51,23 +51,20 @@ pub(super) async fn history(
 
 impl From<ExportError> for HttpError {
     fn from(error: ExportError) -> Self {
-        let (status, detail, advice) = match error {
-            ExportError::NoSuchKey(keys) => (
-                StatusCode::NOT_FOUND,
-                "The cluster has no such key.".to_owned(),
-                format!("There are: {}.", keys.join(", ")),
-            ),
-            ExportError::Unmodelled(why) => (
-                StatusCode::CONFLICT,
-                format!("This run has no EDN: {why}."),
-                "Ask for another key (?key=NAME), or for format=json, which says everything.".to_owned(),
-            ),
-            ExportError::CannotReplay(why) => (
-                StatusCode::CONFLICT,
-                format!("The session is too long to be run again: {why}."),
-                "Record what your own program does; GET /events tells what happens from now on.".to_owned(),
-            ),
-        };
-        Self::new(status, detail, advice)
+        match error {
+            ExportError::NoSuchKey(keys) => {
+                let advice = format!("There are: {}.", keys.join(", "));
+                Self::new(StatusCode::NOT_FOUND, "The cluster has no such key.", advice)
+            }
+            ExportError::Unmodelled(why) => {
+                let advice = "Ask for another key (?key=NAME), or for format=json, which says everything.";
+                Self::new(StatusCode::CONFLICT, format!("This run has no EDN: {why}."), advice)
+            }
+            ExportError::CannotReplay(why) => {
+                let detail = format!("The session is too long to be run again: {why}.");
+                let advice = "Record what your own program does; GET /events tells what happens from now on.";
+                Self::new(StatusCode::CONFLICT, detail, advice)
+            }
+        }
     }
 }

@@ -190,26 +190,24 @@ impl PlaceActivity {
 
 impl From<PlaceRefusal> for HttpError {
     fn from(refusal: PlaceRefusal) -> Self {
-        let (detail, advice) = match refusal {
-            PlaceRefusal::AddressFull => (
+        let full = |detail: String, advice| Self::new(StatusCode::INSUFFICIENT_STORAGE, detail, advice);
+        let exhausted = |detail| Self::too_many_requests(REFILL_SECS, detail);
+        match refusal {
+            PlaceRefusal::AddressFull => full(
                 format!("Your address uses {MAX_PLACES} places already."),
                 "Go on with a place that you have, or ask again when another one has ended.",
             ),
-            PlaceRefusal::ClassFull => (
+            PlaceRefusal::ClassFull => full(
                 format!("The class is full: {MAX_CLIENTS} take part at most."),
                 "Ask again when another participant has left.",
             ),
             PlaceRefusal::Exhausted(RunResource::FormerClient(_)) => {
-                return Self::too_many_requests(
-                    REFILL_SECS,
-                    "Too many clients from your address came and went.",
-                );
+                exhausted("Too many clients from your address came and went.")
             }
             PlaceRefusal::Exhausted(RunResource::Key) => {
-                return Self::too_many_requests(REFILL_SECS, "Too many new keys came from your address.");
+                exhausted("Too many new keys came from your address.")
             }
-        };
-        Self::new(StatusCode::INSUFFICIENT_STORAGE, detail, advice)
+        }
     }
 }
 
