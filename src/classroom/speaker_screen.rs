@@ -15,7 +15,7 @@ use super::{
 use crate::{
     latencies::find_preset,
     scenario::Scenario,
-    system::events::{KeyCode, KeyEvent, KeyModifiers},
+    system::events::{KeyCode, KeyModifiers},
     terminal::{
         backdrop::BackgroundQuery,
         guard::{TerminalGuard, TerminationSignal},
@@ -88,13 +88,6 @@ enum NotesView {
     QrCode,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum NotesAction {
-    Quit,
-    ToggleView,
-    Ignore,
-}
-
 /// Follows the lesson until the speaker quits. Returns the exit status.
 pub async fn run(
     guard: &mut TerminalGuard,
@@ -111,11 +104,8 @@ pub async fn run(
             last_bookmark = bookmark;
         }
         let drawn = screen.draw(|buffer| {
-            draw(
-                &mut Painter { buffer, theme: &theme, glyphs, shapes: &ShapeAssignment::default() },
-                &notes,
-                view,
-            );
+            let shapes = &ShapeAssignment::default();
+            draw(&mut Painter { buffer, theme: &theme, glyphs, shapes }, &notes, view);
             None
         });
         if drawn.is_err() {
@@ -128,13 +118,14 @@ pub async fn run(
         };
         theme = backdrop.theme_after(&event, theme);
         match event {
-            InputEvent::Key(key) => match action_for(key) {
-                NotesAction::Quit => break,
-                NotesAction::ToggleView if view == NotesView::Text && notes.url.is_some() => {
-                    view = NotesView::QrCode;
+            InputEvent::Key(key) => match (key.code, key.modifiers) {
+                (KeyCode::Char('q') | KeyCode::Esc, KeyModifiers::NONE)
+                | (KeyCode::Char('c'), KeyModifiers::CONTROL) => break,
+                (KeyCode::Char('j' | 'J'), _) => {
+                    let shows_code = view == NotesView::Text && notes.url.is_some();
+                    view = if shows_code { NotesView::QrCode } else { NotesView::Text };
                 }
-                NotesAction::ToggleView => view = NotesView::Text,
-                NotesAction::Ignore => {}
+                _ => {}
             },
             InputEvent::Resize(size) => drop(screen.resize(size)),
             InputEvent::Resumed(size) => {
@@ -147,15 +138,6 @@ pub async fn run(
     }
     input.await_answer().await;
     Ok(0)
-}
-
-fn action_for(key: KeyEvent) -> NotesAction {
-    match (key.code, key.modifiers) {
-        (KeyCode::Char('q') | KeyCode::Esc, KeyModifiers::NONE)
-        | (KeyCode::Char('c'), KeyModifiers::CONTROL) => NotesAction::Quit,
-        (KeyCode::Char('j' | 'J'), _) => NotesAction::ToggleView,
-        _ => NotesAction::Ignore,
-    }
 }
 
 fn empty_page() -> NotesPage {
