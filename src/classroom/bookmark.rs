@@ -17,10 +17,9 @@ use std::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    classroom::speaker_notes::SpeakerNotes,
     lab::Snapshot,
     latencies::find_preset,
-    scenario::{Scenario, builtin_text},
+    scenario::{Scenario, ScriptStep, builtin_text},
     system::{WriteMode, describe_io_error, has_exited, process_id, user_folder, write_whole_file},
     tui::ui::Ui,
 };
@@ -100,7 +99,7 @@ impl Bookmark {
 
 /// The last sentence or question before this step.
 fn last_sentence(scenario: &Scenario, step: usize) -> Option<String> {
-    SpeakerNotes::of(scenario, step).said.map(|prompt| prompt.text.to_string())
+    scenario.script.iter().take(step).rev().find_map(ScriptStep::prompt).map(str::to_owned)
 }
 
 /// The name of a preset, valid in any folder.

@@ -10,7 +10,7 @@ use ratatui::{
 
 use super::{
     bookmark::{Bookmark, BookmarkError},
-    speaker_notes::SpeakerNotes,
+    speaker_notes::{NotesRow, speaker_notes},
 };
 use crate::{
     latencies::find_preset,
@@ -35,8 +35,7 @@ const POLLS_PER_OPEN_CHECK: u32 = 20;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct NotesPage {
     pub title: String,
-    /// Each text with its label.
-    pub rows: Vec<(&'static str, String)>,
+    pub rows: Vec<NotesRow>,
     /// URL of the same page for a phone.
     pub url: Option<String>,
 }
@@ -60,7 +59,7 @@ impl NotesPage {
     }
 
     fn of_lesson(scenario: &Scenario, bookmark: &Bookmark) -> Self {
-        let mut rows = SpeakerNotes::of(scenario, bookmark.step).rows();
+        let mut rows = speaker_notes(scenario, bookmark.step);
         let later = bookmark.later_lessons().iter();
         let minutes: u32 = later.filter_map(|lesson| Some(find_preset(lesson).ok()?.lesson?.minutes)).sum();
         if minutes > 0 {
@@ -169,7 +168,7 @@ fn draw(paint: &mut Painter<'_>, notes: &NotesPage, view: NotesView) {
 /// Columns of a label.
 const LABEL_WIDTH: u16 = 7;
 
-fn draw_rows(paint: &mut Painter<'_>, area: Rect, rows: &[(&'static str, String)]) {
+fn draw_rows(paint: &mut Painter<'_>, area: Rect, rows: &[NotesRow]) {
     let mut lines: Vec<Line<'static>> = Vec::new();
     for (label, text) in rows {
         // These two belong to the row above.

@@ -23,7 +23,7 @@ use super::{
 };
 use crate::{
     action::KeyOperation,
-    classroom::speaker_notes::SpeakerNotes,
+    classroom::speaker_notes::speaker_notes,
     data::ValueKind,
     lab::format_typed,
     scenario::file::PhoneAccess,
@@ -63,7 +63,7 @@ pub(crate) async fn page() -> HttpResult {
 pub(crate) async fn notes(service: ServiceState) -> Response {
     let snapshot = service.snapshot();
     let title = escape_xml(&snapshot.scenario.title);
-    let rows = SpeakerNotes::of(&snapshot.scenario, snapshot.script.next).rows();
+    let rows = speaker_notes(&snapshot.scenario, snapshot.script.next);
     let rows: Vec<String> =
         rows.iter().map(|(label, text)| format!("<dt>{label}<dd>{}", escape_xml(text))).collect();
     let policy = "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
