@@ -41,10 +41,11 @@ pub struct HandoutContent {
 /// The key in a picture, and the request in it: which client asks which replica.
 type PictureFocus = (KeyId, Option<(ClientId, NodeId)>);
 
+/// A sentence, or a question.
 #[derive(Debug)]
-pub enum HandoutItem {
-    Sentence(NarrationLine),
-    Question(AnsweredQuestion),
+pub struct HandoutItem {
+    pub line: NarrationLine,
+    pub question: Option<AnsweredQuestion>,
 }
 
 #[derive(Debug, Clone)]
@@ -55,7 +56,6 @@ pub struct NarrationLine {
 
 #[derive(Debug)]
 pub struct AnsweredQuestion {
-    pub prompt: NarrationLine,
     pub choices: Vec<PredictionChoice>,
     /// The run's answer, in the words of the choices if it is one of them.
     pub answer: Option<Arc<str>>,
@@ -76,16 +76,6 @@ impl AnsweredQuestion {
     pub(super) fn lettered_answer(&self) -> Option<String> {
         let letter = self.correct_choice().map_or_else(String::new, |choice| format!("{}: ", choice.letter));
         self.answer.as_ref().map(|answer| letter + answer)
-    }
-}
-
-impl HandoutItem {
-    /// The sentence, or the text of the question.
-    pub(super) fn line(&self) -> &NarrationLine {
-        match self {
-            Self::Sentence(line) => line,
-            Self::Question(question) => &question.prompt,
-        }
     }
 }
 
@@ -122,7 +112,7 @@ impl HandoutContent {
         if content.items.is_empty() {
             let text = "What it came to, for the preset says nothing.".into();
             let at = content.report.timeline.end();
-            content.items.push(HandoutItem::Sentence(NarrationLine { text, at }));
+            content.items.push(HandoutItem { line: NarrationLine { text, at }, question: None });
         }
         content
     }
@@ -135,17 +125,14 @@ impl HandoutContent {
         self.scenario().lesson.as_deref()
     }
 
-    pub fn questions(&self) -> impl Iterator<Item = &AnsweredQuestion> {
-        self.items.iter().filter_map(|item| match item {
-            HandoutItem::Question(question) => Some(question),
-            HandoutItem::Sentence(_) => None,
-        })
+    pub fn has_questions(&self) -> bool {
+        self.items.iter().any(|item| item.question.is_some())
     }
 
     /// True if the class may read this item before it has answered: a question, a sentence before the first question, or the
     /// sentence that leads into a later one. All other sentences explain answers.
     pub(super) fn is_before_answers(&self, item: usize) -> bool {
-        let is_question = |item: &HandoutItem| matches!(item, HandoutItem::Question(_));
+        let is_question = |item: &HandoutItem| item.question.is_some();
         let (before, from_here) = self.items.split_at(item);
         !before.iter().any(is_question) || from_here.iter().take(2).any(is_question)
     }
@@ -153,11 +140,8 @@ impl HandoutContent {
     /// Every sentence and question, in order.
     pub fn narration(&self) -> impl Iterator<Item = &NarrationLine> {
         self.items.iter().flat_map(|item| {
-            let reason = match item {
-                HandoutItem::Sentence(_) => None,
-                HandoutItem::Question(question) => question.reason.as_ref(),
-            };
-            [item.line()].into_iter().chain(reason)
+            let reason = item.question.as_ref().and_then(|question| question.reason.as_ref());
+            [&item.line].into_iter().chain(reason)
         })
     }
 
@@ -233,18 +217,15 @@ impl HandoutContent {
             let line = |text: &Arc<str>| NarrationLine { text: Arc::clone(text), at: *at };
             match &self.scenario().script[step].action {
                 StepAction::Say(text) => {
-                    let last_question = items.iter_mut().rev().find_map(|item| match item {
-                        HandoutItem::Question(question) => Some(question),
-                        HandoutItem::Sentence(_) => None,
-                    });
+                    let last_question = items.iter_mut().rev().find_map(|item| item.question.as_mut());
                     match last_question.filter(|it| it.reason.is_none() && it.answer_step < step) {
                         Some(question) => question.reason = Some(line(text)),
-                        None => items.push(HandoutItem::Sentence(line(text))),
+                        None => items.push(HandoutItem { line: line(text), question: None }),
                     }
                 }
                 StepAction::Predict { question, choices } => {
-                    let question = self.answer_question(step, line(question), choices.clone());
-                    items.push(HandoutItem::Question(question));
+                    let answered = self.answer_question(step, choices.clone());
+                    items.push(HandoutItem { line: line(question), question: Some(answered) });
                 }
                 _ => {}
             }
@@ -253,12 +234,7 @@ impl HandoutContent {
     }
 
     /// Finds the first step after the question that answers it.
-    fn answer_question(
-        &self,
-        question_step: usize,
-        prompt: NarrationLine,
-        choices: Vec<PredictionChoice>,
-    ) -> AnsweredQuestion {
+    fn answer_question(&self, question_step: usize, choices: Vec<PredictionChoice>) -> AnsweredQuestion {
         let after = question_step + 1;
         let steps = self.scenario().script.iter().zip(&self.report.step_positions).enumerate().skip(after);
         let mut steps = steps.take_while(|(_, (step, _))| !matches!(step.action, StepAction::Predict { .. }));
@@ -274,15 +250,12 @@ impl HandoutContent {
             Some((AnswerState::Known(answer), step, at)) => {
                 // No single event shows what a `judge` step has found.
                 let is_read = matches!(self.scenario().script[step].action, StepAction::Request { .. });
-                (
-                    Some(answer),
-                    step,
-                    self.events.iter().rev().find(|event| is_read && event.at <= at).cloned(),
-                )
+                let event = self.events.iter().rev().find(|event| is_read && event.at <= at);
+                (Some(answer), step, event.cloned())
             }
             _ => (None, question_step, None),
         };
-        AnsweredQuestion { prompt, choices, answer, answer_step, event, reason: None }
+        AnsweredQuestion { choices, answer, answer_step, event, reason: None }
     }
 }
 

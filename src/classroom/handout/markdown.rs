@@ -12,22 +12,20 @@ use crate::{
     tui::plate::{render_cluster, render_comparison},
 };
 
-use super::content::{
-    AnsweredQuestion, HandoutContent, HandoutItem, NarrationLine, PresetReference, RunMoment,
-};
+use super::content::{HandoutContent, NarrationLine, PresetReference, RunMoment};
 
 /// The sheet for the class: each question with its picture and the sentences that lead to it. A story without questions has
 /// all its sentences and pictures.
 pub fn handout(content: &HandoutContent) -> String {
-    let pictures = pictures(content, content.items.iter().map(HandoutItem::line));
-    let asks = content.questions().next().is_some();
+    let pictures = pictures(content, content.items.iter().map(|item| &item.line));
+    let asks = content.has_questions();
     let (mut text, mut number, mut last) = (heading(content, ""), 0, None);
     for (_, item) in content.items.iter().enumerate().filter(|(index, _)| content.is_before_answers(*index)) {
-        let NarrationLine { text: sentence, at } = item.line();
+        let NarrationLine { text: sentence, at } = &item.line;
         // Writing to a String cannot fail.
-        if let HandoutItem::Question(question) = item {
+        if let Some(question) = &item.question {
             number += 1;
-            text += &question_text(number, question);
+            text += &question_text(number, &item.line);
             for choice in &question.choices {
                 let _ = writeln!(text, "- [ ] {}: {}", choice.letter, escape_markdown(&choice.text));
             }
@@ -37,7 +35,7 @@ pub fn handout(content: &HandoutContent) -> String {
             // If nothing has happened since the last picture, it would be the same.
             let is_new = !asks && last.replace(*at) != Some(*at);
             text.extend(
-                comparison_picture(content, item.line()).or_else(|| is_new.then(|| pictures[at].clone())),
+                comparison_picture(content, &item.line).or_else(|| is_new.then(|| pictures[at].clone())),
             );
         }
     }
@@ -52,15 +50,15 @@ pub fn answers(content: &HandoutContent) -> String {
     let pictures = pictures(content, content.narration());
     let (mut text, mut number) = (heading(content, ": the answers"), 0);
     for (index, item) in content.items.iter().enumerate() {
-        let HandoutItem::Question(question) = item else {
+        let Some(question) = &item.question else {
             if !content.is_before_answers(index) {
-                let _ = writeln!(text, "{}\n", escape_markdown(&item.line().text));
-                text.extend(comparison_picture(content, item.line()));
+                let _ = writeln!(text, "{}\n", escape_markdown(&item.line.text));
+                text.extend(comparison_picture(content, &item.line));
             }
             continue;
         };
         number += 1;
-        text += &question_text(number, question);
+        text += &question_text(number, &item.line);
         if let Some(answer) = question.lettered_answer() {
             let _ = writeln!(text, "**{}**\n", escape_markdown(&answer));
         }
@@ -98,8 +96,8 @@ fn heading(content: &HandoutContent, suffix: &str) -> String {
     text
 }
 
-fn question_text(number: u32, question: &AnsweredQuestion) -> String {
-    format!("**Question {number}.** {}\n\n", escape_markdown(&question.prompt.text))
+fn question_text(number: u32, question: &NarrationLine) -> String {
+    format!("**Question {number}.** {}\n\n", escape_markdown(&question.text))
 }
 
 fn rerun_section(content: &HandoutContent) -> String {
@@ -128,22 +126,23 @@ fn pictures<'a>(
     let moments: Vec<RunMoment> = positions.iter().copied().map(RunMoment::At).collect();
     let (mut pictures, mut positions) = (BTreeMap::new(), positions.iter());
     content.replay(&moments, |snapshot, request| {
-        let picture = render_cluster(snapshot, request, Theme::new(ThemeKind::Mono, ColourDepth::None));
-        let text = format!("```text\n{}```\n\n", picture_text(&picture));
-        pictures.extend(positions.next().map(|position| (*position, text)));
+        let picture = render_cluster(snapshot, request, plain_theme());
+        pictures.extend(positions.next().map(|position| (*position, code_block(&picture))));
     });
     pictures
 }
 
 /// Two runs side by side, if the script compares them during this line.
 fn comparison_picture(content: &HandoutContent, line: &NarrationLine) -> Option<String> {
-    let picture =
-        render_comparison(&content.comparison(line)?, Theme::new(ThemeKind::Mono, ColourDepth::None));
-    Some(format!("```text\n{}```\n\n", picture_text(&picture)))
+    Some(code_block(&render_comparison(&content.comparison(line)?, plain_theme())))
+}
+
+fn plain_theme() -> Theme {
+    Theme::new(ThemeKind::Mono, ColourDepth::None)
 }
 
 /// The cells as text, without trailing blanks and without empty rows above and below.
-fn picture_text(picture: &Buffer) -> String {
+fn code_block(picture: &Buffer) -> String {
     let row = |cells: &[ratatui::buffer::Cell]| {
         let (mut row, mut column) = (String::new(), 0);
         while let Some(cell) = cells.get(column) {
@@ -154,7 +153,7 @@ fn picture_text(picture: &Buffer) -> String {
         row.trim_end().to_owned() + "\n"
     };
     let rows: String = picture.content.chunks(usize::from(picture.area.width).max(1)).map(row).collect();
-    format!("{}\n", rows.trim_matches('\n'))
+    format!("```text\n{}\n```\n\n", rows.trim_matches('\n'))
 }
 
 fn escape_markdown(text: &str) -> String {

@@ -15,7 +15,7 @@ use crate::{
 };
 
 use super::{
-    content::{AnsweredQuestion, HandoutContent, HandoutItem, NarrationLine, RunMoment},
+    content::{AnsweredQuestion, HandoutContent, NarrationLine, RunMoment},
     frames::{moment_names, select_moments},
 };
 
@@ -136,7 +136,7 @@ impl<'a> HandoutPage<'a> {
     fn items(&self) -> String {
         let (mut text, mut number, mut last) = (String::new(), 0, None);
         for (index, item) in self.content.items.iter().enumerate() {
-            let at = item.line().at;
+            let at = item.line.at;
             let frame = self.frame_index(at);
             // If nothing has happened since the last picture, it would be the same.
             let (mut anchor, mut still) = (String::new(), "");
@@ -146,17 +146,14 @@ impl<'a> HandoutPage<'a> {
                 anchor = format!("<a class=\"when\" id=\"t={name}\" href=\"#t={name}\">{}</a>", at.at);
                 still = &self.stills[&at];
             }
-            let still = self.figure(item.line(), still);
-            let (class, body) = match item {
-                HandoutItem::Sentence(line) if self.content.is_before_answers(index) => {
-                    ("", format!("<p>{}</p>{still}", escape_xml(&line.text)))
-                }
-                HandoutItem::Sentence(line) => {
-                    ("", covered(&format!("<p>{}</p>{still}", escape_xml(&line.text))))
-                }
-                HandoutItem::Question(question) => {
+            let still = self.figure(&item.line, still);
+            let words = escape_xml(&item.line.text);
+            let (class, body) = match &item.question {
+                None if self.content.is_before_answers(index) => ("", format!("<p>{words}</p>{still}")),
+                None => ("", covered(&format!("<p>{words}</p>{still}"))),
+                Some(question) => {
                     number += 1;
-                    (" class=\"asks\"", self.question(number, question, still))
+                    (" class=\"asks\"", self.question(number, &words, question, still))
                 }
             };
             let _ = write!(text, "\n<li{class} data-at=\"{frame}\">{anchor}{body}</li>");
@@ -164,8 +161,8 @@ impl<'a> HandoutPage<'a> {
         text
     }
 
-    fn question(&self, number: u32, question: &AnsweredQuestion, still: &str) -> String {
-        let mut text = format!("<fieldset><legend>{}</legend>", escape_xml(&question.prompt.text));
+    fn question(&self, number: u32, legend: &str, question: &AnsweredQuestion, still: &str) -> String {
+        let mut text = format!("<fieldset><legend>{legend}</legend>");
         let correct = question.correct_choice().map(|choice| choice.letter);
         for choice in &question.choices {
             let class = if correct == Some(choice.letter) { " class=\"right\"" } else { "" };
@@ -196,11 +193,8 @@ impl<'a> HandoutPage<'a> {
         let last = self.moments.len().saturating_sub(1).max(1);
         let mut marks = BTreeMap::new();
         for item in &self.content.items {
-            let (class, sign) = match item {
-                HandoutItem::Sentence(_) => ("", ""),
-                HandoutItem::Question(_) => (" class=\"q\"", "?"),
-            };
-            let thousandths = self.frame_index(item.line().at) * 1_000 / last;
+            let (class, sign) = if item.question.is_some() { (" class=\"q\"", "?") } else { ("", "") };
+            let thousandths = self.frame_index(item.line.at) * 1_000 / last;
             let mark = format!("<i{class} aria-hidden=\"true\" style=\"--at:{thousandths}e-3\">{sign}</i>");
             marks.insert(thousandths, mark);
         }
@@ -212,7 +206,7 @@ impl<'a> HandoutPage<'a> {
         let beyond = lesson.beyond.as_ref().map(|beyond| format!("<p>{}</p>", escape_xml(beyond)));
         let rule =
             format!("<blockquote>{}</blockquote>{}", escape_xml(&lesson.rule), beyond.unwrap_or_default());
-        let rule = if self.content.questions().next().is_some() { covered(&rule) } else { rule };
+        let rule = if self.content.has_questions() { covered(&rule) } else { rule };
         format!("<section class=\"rule\"><h2>To remember</h2>{rule}</section>")
     }
 
