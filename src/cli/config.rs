@@ -41,7 +41,7 @@ pub(super) fn load(read: impl Fn(&str) -> Option<OsString> + Copy) -> CliResult<
 /// `NO_COLOR` is the environment's own word for `color: never`.
 fn apply_no_color(file: ScreenConfig, read: impl Fn(&str) -> Option<OsString>) -> ScreenConfig {
     let unwanted = read("NO_COLOR").is_some_and(|value| !value.is_empty());
-    if unwanted { ScreenConfig { color: None, ..file } } else { file }
+    if unwanted { file.without("color") } else { file }
 }
 
 fn read_environment(read: impl Fn(&str) -> Option<OsString>) -> CliResult<ScreenConfig> {
@@ -138,12 +138,15 @@ mod tests {
     fn every_setting_has_its_word() {
         let text = "# how I like it\ntheme: high-contrast\ncolor: 256\nglyphs: ascii\nmotion: off\nmouse: off\nbig: true\nremote: on\ncast: v3\n";
         let config = understood(text).expect("right");
-        assert_eq!((config.theme, config.color), (Some(ThemeArg::HighContrast), Some(ColorArg::Indexed)));
         assert_eq!(
-            (config.mouse, config.big, config.remote, config.cast),
+            (config.get("theme"), config.get("color")),
+            (Some(ThemeArg::HighContrast), Some(ColorArg::Indexed))
+        );
+        assert_eq!(
+            (config.get("mouse"), config.get("big"), config.get("remote"), config.get("cast")),
             (Some(Toggle::Off), Some(Toggle::On), Some(Toggle::On), Some(AsciicastVersion::Three))
         );
-        assert_eq!(understood("color: '16'\n").expect("right").color, Some(ColorArg::Sixteen));
+        assert_eq!(understood("color: '16'\n").expect("right").get("color"), Some(ColorArg::Sixteen));
     }
 
     #[test]
@@ -193,11 +196,14 @@ mod tests {
         let with = |pairs: &'static [(&str, &str)]| {
             load(move |name| pairs.iter().find(|(key, _)| *key == name).map(|(_, value)| value.into()))
         };
-        assert_eq!(with(&[("LAGGARD_THEME", "light")]).expect("right").theme, Some(ThemeArg::Light));
+        assert_eq!(with(&[("LAGGARD_THEME", "light")]).expect("right").get("theme"), Some(ThemeArg::Light));
         let message = with(&[("LAGGARD_THEME", "lihgt")]).expect_err("wrong");
         assert!(message.contains("LAGGARD_THEME") && message.contains("did you mean light?"), "{message}");
-        let file = ScreenConfig { color: Some(ColorArg::Truecolor), ..ScreenConfig::default() };
-        assert_eq!(apply_no_color(file, |_| Some("1".into())).color, None);
-        assert_eq!(apply_no_color(file, |_| Some(String::new().into())).color, file.color);
+        let file = understood("color: truecolor\n").expect("right");
+        assert_eq!(apply_no_color(file.clone(), |_| Some("1".into())).get::<ColorArg>("color"), None);
+        assert_eq!(
+            apply_no_color(file, |_| Some(String::new().into())).get("color"),
+            Some(ColorArg::Truecolor)
+        );
     }
 }

@@ -14,7 +14,6 @@ use super::{
     output::{CliResult, ConsoleOutput, failure},
     screen::resolve_appearance,
     serve::runtime,
-    settings::ScreenConfig,
 };
 
 pub(super) fn notes(look: &AppearanceArgs, out: &mut ConsoleOutput) -> CliResult {
@@ -26,7 +25,7 @@ pub(super) fn notes(look: &AppearanceArgs, out: &mut ConsoleOutput) -> CliResult
         let page = page.ok_or("error: no lesson was ever opened here\n`laggard lesson` begins the course")?;
         return out.write_output(&page.text(), None);
     }
-    let appearance = resolve_appearance(ScreenConfig::from_appearance(look))?;
+    let appearance = resolve_appearance(look)?;
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
     let look = (appearance.theme, appearance.glyphs);
     let result = runtime()

@@ -8,7 +8,6 @@ use super::{
     play_args::PlayArgs,
     screen::resolve_appearance,
     serve::{runtime, spawn_cluster},
-    settings::ScreenConfig,
 };
 use crate::{
     base::Seed,
@@ -92,8 +91,7 @@ fn open_screen(
     args: &PlayArgs,
     out: &mut ConsoleOutput,
 ) -> CliResult {
-    let flags = ScreenConfig { motion: args.motion, ..ScreenConfig::from_appearance(&args.appearance) };
-    let appearance = resolve_appearance(flags)?;
+    let appearance = resolve_appearance(&args.appearance)?;
     let class = args.class.map(|address| open_class(address, args.code.as_deref())).transpose()?;
     out.flush();
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| match error {
@@ -102,7 +100,8 @@ fn open_screen(
         }
         error => format!("laggard: {error}"),
     })?;
-    let screen = Box::new(GameScreen::new(session, file, appearance.options.motion, class));
+    let motion = args.motion.unwrap_or(appearance.options.motion);
+    let screen = Box::new(GameScreen::new(session, file, motion, class));
     // The guard ends with this block, so an error is printed on the restored terminal.
     let game = async move {
         Box::pin(game::run(&mut guard, *screen, (appearance.theme, appearance.glyphs), appearance.backdrop))

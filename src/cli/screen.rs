@@ -24,12 +24,11 @@ use crate::{
 };
 
 use super::{
-    args::{ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
+    args::{AppearanceArgs, ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
     config,
     given::{expand_lesson_lists, find_lesson, load},
     output::{CliResult, ConsoleOutput, failure},
     serve::{ServerState, runtime, spawn_cluster},
-    settings::ScreenConfig,
     watch,
 };
 
@@ -89,7 +88,7 @@ pub(super) fn run_lessons(
 
 fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut ConsoleOutput) -> CliResult {
     let LaunchOptions { preset, seed, course, bookmark } = options;
-    let appearance = resolve_appearance(ScreenConfig::from_presentation(args))?;
+    let appearance = resolve_appearance(&args.appearance)?;
     // Reads a preset on standard input before the screen takes the terminal.
     let scenario = load(preset, out)?;
     let watcher = args.watch.then(|| watch::watcher(preset, &course, seed)).transpose()?;
@@ -101,9 +100,12 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut Co
         out.flush();
     }
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
-    let address = served.as_ref().map(|(_, served)| Arc::clone(served));
     let modes = UiOptions {
-        server: address,
+        big: args.big.unwrap_or(appearance.options.big),
+        remote: args.remote.unwrap_or(appearance.options.remote),
+        motion: args.motion.unwrap_or(appearance.options.motion),
+        cast: args.cast.unwrap_or(appearance.options.cast),
+        server: served.as_ref().map(|(_, served)| Arc::clone(served)),
         course: course.into(),
         page: args.page.local_address(),
         ..appearance.options
@@ -168,32 +170,31 @@ pub(super) struct Appearance {
     pub(super) backdrop: BackgroundQuery,
     pub(super) glyphs: &'static Glyphs,
     pub(super) mouse: MouseCapture,
+    /// As they are saved; the flags of a screen go over them.
     pub(super) options: UiOptions,
 }
 
 /// Takes each setting from the flags, else the environment, else the file, else the terminal.
-pub(super) fn resolve_appearance(flags: ScreenConfig) -> CliResult<Appearance> {
-    let settings = flags.or(config::load(|name| std::env::var_os(name))?);
+pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance> {
+    let saved = config::load(|name| std::env::var_os(name))?;
     let variable = |name: &str| std::env::var(name).ok();
-    let chosen = settings.theme.and_then(ThemeArg::kind).or_else(|| ThemeKind::detect(variable));
+    let theme = flags.theme.or(saved.get("theme"));
+    let chosen = theme.and_then(ThemeArg::kind).or_else(|| ThemeKind::detect(variable));
     let backdrop =
         if chosen.is_some() { BackgroundQuery::Known } else { BackgroundQuery::of_terminal(variable) };
     let kind = chosen.unwrap_or(ThemeKind::Dark);
-    let depth = settings.color.and_then(ColorArg::depth).unwrap_or_else(|| ColourDepth::detect(variable));
-    let glyphs = settings.glyphs.unwrap_or(GlyphChoice::Auto).resolve(variable);
-    let mouse = if settings.mouse == Some(Toggle::Off) { MouseCapture::Off } else { MouseCapture::On };
-    Ok(Appearance {
-        theme: Theme::new(kind, depth),
-        backdrop,
-        glyphs,
+    let color = flags.color.or(saved.get("color"));
+    let depth = color.and_then(ColorArg::depth).unwrap_or_else(|| ColourDepth::detect(variable));
+    let glyphs = flags.glyphs.or(saved.get("glyphs")).unwrap_or(GlyphChoice::Auto).resolve(variable);
+    let is_mouse_off = flags.no_mouse || flags.mouse.or(saved.get("mouse")) == Some(Toggle::Off);
+    let mouse = if is_mouse_off { MouseCapture::Off } else { MouseCapture::On };
+    let options = UiOptions {
+        big: saved.get("big").unwrap_or_default(),
+        remote: saved.get("remote").unwrap_or_default(),
+        motion: saved.get("motion").unwrap_or_default(),
         mouse,
-        options: UiOptions {
-            big: settings.big.unwrap_or_default(),
-            remote: settings.remote.unwrap_or_default(),
-            motion: settings.motion.unwrap_or_default(),
-            mouse,
-            cast: settings.cast.unwrap_or_default(),
-            ..UiOptions::default()
-        },
-    })
+        cast: saved.get("cast").unwrap_or_default(),
+        ..UiOptions::default()
+    };
+    Ok(Appearance { theme: Theme::new(kind, depth), backdrop, glyphs, mouse, options })
 }

@@ -5,11 +5,11 @@
 //! --theme light  over  LAGGARD_THEME=light  over  config.yaml: theme: light  over  what the terminal says
 //! ```
 
-use std::fmt::Write as _;
+use std::{collections::BTreeMap, fmt::Write as _};
 
 use clap::ValueEnum;
 
-use super::args::{AppearanceArgs, ColorArg, PresentationArgs, ThemeArg};
+use super::args::{ColorArg, ThemeArg};
 use crate::{
     terminal::{cast::AsciicastVersion, theme::GlyphChoice},
     tui::ui::{Motion, Toggle},
@@ -81,84 +81,39 @@ pub(super) static SETTINGS: [ScreenSetting; 8] = [
 ];
 
 fn choice_names<W: ValueEnum>() -> Vec<String> {
-    W::value_variants()
-        .iter()
-        .filter_map(ValueEnum::to_possible_value)
-        .map(|value| value.get_name().to_owned())
-        .collect()
+    let values = W::value_variants().iter().filter_map(ValueEnum::to_possible_value);
+    values.map(|value| value.get_name().to_owned()).collect()
 }
 
-/// The user's settings; `None` for each that is left open.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) struct ScreenConfig {
-    pub(super) theme: Option<ThemeArg>,
-    pub(super) color: Option<ColorArg>,
-    pub(super) glyphs: Option<GlyphChoice>,
-    pub(super) motion: Option<Motion>,
-    pub(super) mouse: Option<Toggle>,
-    pub(super) big: Option<Toggle>,
-    pub(super) remote: Option<Toggle>,
-    pub(super) cast: Option<AsciicastVersion>,
-}
+/// The words that the user has chosen, by the key of their setting.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct ScreenConfig(BTreeMap<&'static str, String>);
 
 impl ScreenConfig {
-    /// Reads the flags that every screen has.
-    pub(super) fn from_appearance(look: &AppearanceArgs) -> Self {
-        Self {
-            theme: look.theme,
-            color: look.color,
-            glyphs: look.glyphs,
-            mouse: if look.no_mouse { Some(Toggle::Off) } else { look.mouse },
-            ..Self::default()
-        }
-    }
-
-    /// Reads the flags of the laboratory's screen.
-    pub(super) fn from_presentation(args: &PresentationArgs) -> Self {
-        Self {
-            motion: args.motion,
-            big: args.big,
-            remote: args.remote,
-            cast: args.cast,
-            ..Self::from_appearance(&args.appearance)
-        }
+    /// `None` if the setting is left open.
+    pub(super) fn get<W: ValueEnum>(&self, key: &str) -> Option<W> {
+        W::from_str(self.0.get(key)?, false).ok()
     }
 
     /// Changes one setting; false if it does not know the word.
     pub(super) fn set(&mut self, key: &str, word: &str) -> bool {
-        match key {
-            "theme" => set_choice(&mut self.theme, word),
-            "color" => set_choice(&mut self.color, word),
-            "glyphs" => set_choice(&mut self.glyphs, word),
-            "motion" => set_choice(&mut self.motion, word),
-            "mouse" => set_choice(&mut self.mouse, toggle_word(word)),
-            "big" => set_choice(&mut self.big, toggle_word(word)),
-            "remote" => set_choice(&mut self.remote, toggle_word(word)),
-            "cast" => set_choice(&mut self.cast, word),
-            _ => false,
-        }
+        let Some(setting) = SETTINGS.iter().find(|setting| setting.key == key) else { return false };
+        let choices = (setting.choices)();
+        let word = if choices == choice_names::<Toggle>() { toggle_word(word) } else { word };
+        let Some(choice) = choices.into_iter().find(|choice| choice == word) else { return false };
+        self.0.insert(setting.key, choice);
+        true
+    }
+
+    pub(super) fn without(mut self, key: &str) -> Self {
+        self.0.remove(key);
+        self
     }
 
     /// These settings; `those` fill the gaps.
     pub(super) fn or(self, those: Self) -> Self {
-        Self {
-            theme: self.theme.or(those.theme),
-            color: self.color.or(those.color),
-            glyphs: self.glyphs.or(those.glyphs),
-            motion: self.motion.or(those.motion),
-            mouse: self.mouse.or(those.mouse),
-            big: self.big.or(those.big),
-            remote: self.remote.or(those.remote),
-            cast: self.cast.or(those.cast),
-        }
+        Self(those.0.into_iter().chain(self.0).collect())
     }
-}
-
-fn set_choice<W: ValueEnum>(wish: &mut Option<W>, word: &str) -> bool {
-    let taken = W::from_str(word, false).ok();
-    let known = taken.is_some();
-    *wish = taken.or(wish.take());
-    known
 }
 
 /// YAML's own words for on and off.
@@ -213,9 +168,9 @@ mod tests {
         for setting in &SETTINGS {
             assert!(below.set(setting.key, (setting.choices)().last().expect("a word")));
         }
-        let both = above.or(below);
-        assert_eq!((both.theme, both.big), (Some(ThemeArg::Light), Some(Toggle::Off)));
-        assert_eq!((both.color, both.motion), (below.color, below.motion));
-        assert_eq!(ScreenConfig::default().or(below), below);
+        let both = above.or(below.clone());
+        assert_eq!((both.get("theme"), both.get("big")), (Some(ThemeArg::Light), Some(Toggle::Off)));
+        assert_eq!((both.get("color"), both.get("motion")), (Some(ColorArg::Truecolor), Some(Motion::Off)));
+        assert_eq!(ScreenConfig::default().or(below.clone()), below);
     }
 }

@@ -11,7 +11,6 @@ use crate::{
         output::{CliResult, ConsoleOutput},
         screen,
         serve::runtime,
-        settings::ScreenConfig,
     },
     lab::{ClockState, LaboratoryOptions, LaboratoryRequest, StaleReadAction, spawn},
     scenario::Scenario,
@@ -33,7 +32,7 @@ pub(super) fn run(
     look: &AppearanceArgs,
     out: &mut ConsoleOutput,
 ) -> CliResult {
-    let appearance = screen::resolve_appearance(ScreenConfig::from_appearance(look))?;
+    let appearance = screen::resolve_appearance(look)?;
     // Sorts the operations before the screen takes the terminal.
     let viewer = HistoryViewer::new(imported, budget);
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| {
