@@ -11,9 +11,8 @@ use crate::{
 
 use super::{
     args::AppearanceArgs,
-    output::{CliResult, ConsoleOutput, failure},
-    screen::resolve_appearance,
-    serve::runtime,
+    output::{CliResult, ConsoleOutput},
+    screen::{resolve_appearance, run_screen},
 };
 
 pub(super) fn notes(look: &AppearanceArgs, out: &mut ConsoleOutput) -> CliResult {
@@ -28,8 +27,5 @@ pub(super) fn notes(look: &AppearanceArgs, out: &mut ConsoleOutput) -> CliResult
     let appearance = resolve_appearance(look)?;
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
     let look = (appearance.theme, appearance.glyphs);
-    let result = runtime()
-        .and_then(|runtime| runtime.block_on(speaker_screen::run(&mut guard, look, appearance.backdrop)));
-    drop(guard);
-    Ok(result.unwrap_or_else(|error| failure(&error)))
+    Ok(run_screen(async move { speaker_screen::run(&mut guard, look, appearance.backdrop).await }))
 }

@@ -1,27 +1,23 @@
 //! `laggard play`: finds the levels, and starts the screen, the plain lines or the search.
 
-use std::{net::SocketAddr, sync::Arc, thread};
+use std::{net::SocketAddr, sync::Arc};
 
 use super::{
     given::{is_name, load},
-    output::{CliResult, ConsoleOutput, failure},
+    output::{CliResult, ConsoleOutput},
     play_args::PlayArgs,
-    screen::resolve_appearance,
-    serve::{runtime, spawn_cluster},
+    screen::{resolve_appearance, run_screen},
+    serve::{PLACEHOLDER_OPTIONS, spawn_server},
 };
 use crate::{
-    base::Seed,
     classroom::participants::Classroom,
-    lab::{
-        ClockState, JournalWriter, LaboratoryOptions, StaleReadAction,
-        game::{GameChoice, GameSession, NamedLevel, builtin_level, builtin_level_names, solution_text},
-    },
+    lab::game::{GameChoice, GameSession, NamedLevel, builtin_level, builtin_level_names, solution_text},
     scenario::{
         Scenario, builtin_text,
         problem::{nearest, quoted},
     },
     serve,
-    system::{for_each_line, run_to_end},
+    system::for_each_line,
     terminal::guard::{EnterError, TerminalGuard},
     tui::game::{self, GameClass, GameScreen, ProgressFile},
 };
@@ -102,31 +98,16 @@ fn open_screen(
     })?;
     let motion = args.motion.unwrap_or(appearance.options.motion);
     let screen = Box::new(GameScreen::new(session, file, motion, class));
-    // The guard ends with this block, so an error is printed on the restored terminal.
-    let game = async move {
-        Box::pin(game::run(&mut guard, *screen, (appearance.theme, appearance.glyphs), appearance.backdrop))
-            .await
-    };
-    let status = run_to_end(async { game.await.unwrap_or_else(|error| failure(&error)) });
-    Ok(status.unwrap_or_else(|error| failure(&error)))
+    let look = (appearance.theme, appearance.glyphs);
+    Ok(run_screen(async move { Box::pin(game::run(&mut guard, *screen, look, appearance.backdrop)).await }))
 }
 
 /// Phones only vote. The server needs a cluster, so it gets an empty one that has nothing to do with the game.
 fn open_class(address: SocketAddr, code: Option<&str>) -> CliResult<GameClass> {
     let (listener, server) = serve::listen(address, code, &[])?;
     let (room, server) = (Arc::<Classroom>::default(), Arc::new(server));
-    let start = || {
-        let empty = Arc::new(Scenario { title: "You are the network".into(), ..Scenario::with_replicas(1) });
-        let options = LaboratoryOptions {
-            seed: Seed(0),
-            first_stale_read: StaleReadAction::Ignore,
-            clock: ClockState::Running,
-        };
-        let handle = spawn_cluster(empty, options, JournalWriter::new(None, Arc::clone(&room)))?;
-        let (answers, network) =
-            (serve::run((listener, Arc::clone(&server)), handle, Arc::clone(&room)), runtime()?);
-        thread::Builder::new().name("network".into()).spawn(move || network.block_on(answers))
-    };
-    start().map_err(|error| format!("error: the server for the class cannot start: {error}"))?;
+    let empty = Arc::new(Scenario { title: "You are the network".into(), ..Scenario::with_replicas(1) });
+    spawn_server(empty, PLACEHOLDER_OPTIONS, None, (listener, Arc::clone(&server)), Arc::clone(&room))
+        .map_err(|error| format!("error: the server for the class cannot start: {error}"))?;
     Ok(GameClass { room, server, shown_address: Some(0) })
 }

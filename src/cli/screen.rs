@@ -1,15 +1,15 @@
 //! `laggard [PRESET]`: the screen.
 
-use std::{net::TcpListener, sync::Arc, thread};
+use std::sync::Arc;
 
 use crate::{
     base::Seed,
     classroom::bookmark::Bookmark,
     lab::{
-        ActorHandle, ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, RunLink,
-        ServerInfo, StaleReadAction, StatePart, spawn_with_journal,
+        ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, RunLink,
+        StaleReadAction, spawn_with_journal,
     },
-    scenario::{Scenario, lesson_names},
+    scenario::lesson_names,
     serve,
     system::run_to_end,
     terminal::{
@@ -28,7 +28,7 @@ use super::{
     config,
     given::{expand_lesson_lists, find_lesson, load},
     output::{CliResult, ConsoleOutput, failure},
-    serve::{ServerState, runtime, spawn_cluster},
+    serve::spawn_server,
     watch,
 };
 
@@ -127,40 +127,25 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut Co
         if served.is_some() || opens_at_end { StaleReadAction::Ignore } else { StaleReadAction::Invite };
     let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running };
     let screen = async move {
-        let handle = start_actor(scenario, start, &ui, served)?;
+        let (folder, class) = (JournalFolder::of_user(|name| std::env::var_os(name)), Arc::clone(&ui.class));
+        let handle = match served {
+            Some(port) => spawn_server(scenario, start, folder, port, class)?,
+            None => spawn_with_journal(scenario, start, JournalWriter::new(folder, class)).0,
+        };
         if opens_at_end {
             drop(handle.requests.send(LaboratoryRequest::ToEnd));
         } else if is_challenge {
             drop(handle.requests.send(LaboratoryRequest::Try));
         }
-        // The guard ends with this block, so an error is printed on the restored terminal.
         app::run(&mut guard, ui, handle, appearance.backdrop, watcher).await
     };
-    let status = run_to_end(async { screen.await.unwrap_or_else(|error| failure(&error)) });
-    Ok(status.unwrap_or_else(|error| failure(&error)))
+    Ok(run_screen(screen))
 }
 
-/// With a server, the cluster and the network have threads of their own, so a terminal that takes no output stops neither.
-fn start_actor(
-    scenario: Arc<Scenario>,
-    start: LaboratoryOptions,
-    ui: &Ui,
-    listening: Option<(TcpListener, Arc<ServerInfo>)>,
-) -> std::io::Result<ActorHandle> {
-    let folder = JournalFolder::of_user(|name| std::env::var_os(name));
-    let journal = JournalWriter::new(folder, Arc::clone(&ui.class));
-    let Some((listener, server)) = listening else {
-        return Ok(spawn_with_journal(scenario, start, journal).0);
-    };
-    let handle = spawn_cluster(scenario, start, journal)?;
-    handle.keep_state(
-        StatePart::Server,
-        &ServerState { address: listener.local_addr()?, codes: server.codes.clone() },
-    );
-    let answers = serve::run((listener, server), handle.clone(), Arc::clone(&ui.class));
-    let network = runtime()?;
-    thread::Builder::new().name("network".into()).spawn(move || network.block_on(answers))?;
-    Ok(handle)
+/// Returns the exit status. `screen` owns the terminal, so an error is printed on the restored one.
+pub(super) fn run_screen(screen: impl Future<Output = std::io::Result<u8>> + 'static) -> u8 {
+    run_to_end(async { screen.await.unwrap_or_else(|error| failure(&error)) })
+        .unwrap_or_else(|error| failure(&error))
 }
 
 /// How a screen looks, and which input it takes.

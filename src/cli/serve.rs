@@ -1,6 +1,11 @@
 //! `laggard serve PRESET [ADDR]`: runs a cluster in real time and answers HTTP until it is interrupted.
 
-use std::{io, net::SocketAddr, sync::Arc, thread};
+use std::{
+    io,
+    net::{SocketAddr, TcpListener},
+    sync::Arc,
+    thread,
+};
 
 use serde::{Deserialize, Serialize};
 
@@ -23,10 +28,20 @@ use crate::{
 
 /// The address and the codes in a journal. A resumed server takes them again, so that its clients find it.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct ServerState {
-    pub(super) address: SocketAddr,
-    pub(super) codes: Option<AccessCodes>,
+struct ServerState {
+    address: SocketAddr,
+    codes: Option<AccessCodes>,
 }
+
+/// For an empty cluster behind a screen or a server that shows something else.
+pub(super) const PLACEHOLDER_OPTIONS: LaboratoryOptions = LaboratoryOptions {
+    seed: Seed(0),
+    first_stale_read: StaleReadAction::Ignore,
+    clock: ClockState::Running,
+};
+
+/// An open port, and how others reach it.
+pub(super) type OpenPort = (TcpListener, Arc<ServerInfo>);
 
 /// A session to continue, and its journal.
 type ResumedSession = (Arc<SavedRun>, JournalFile);
@@ -47,20 +62,18 @@ pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> CliResult {
     let (seed, first_stale_read) = (args.seed.map_or(scenario.seed, Seed), StaleReadAction::Ignore);
     let class = Arc::<Classroom>::default();
     let journal = JournalWriter::new(folder, Arc::clone(&class));
+    let server = Arc::new(server);
+    let port = (listener, Arc::clone(&server));
     let serving = async {
         let start = LaboratoryOptions { seed, first_stale_read, clock };
-        let handle = spawn_cluster(Arc::clone(&scenario), start, journal)?;
-        handle.keep_state(
-            StatePart::Server,
-            &ServerState { address: listener.local_addr()?, codes: server.codes.clone() },
-        );
+        let handle = spawn_cluster(Arc::clone(&scenario), start, journal, &port)?;
         if let Some(session) = resumed {
             resume(&handle, session, &server, out).await;
         }
         out.print(&format!("{}: {}\n", scenario.title, super::admin_code::startup_text(&server)));
         out.flush();
         tokio::spawn(print_journal_failures(handle.clone()));
-        serve::run((listener, Arc::new(server)), handle, class).await
+        serve::run(port, handle, class).await
     };
     Ok(runtime().and_then(|network| network.block_on(serving)).map_or_else(|error| failure(&error), |()| 0))
 }
@@ -122,17 +135,34 @@ async fn print_journal_failures(mut handle: ActorHandle) {
     }
 }
 
+/// Starts the cluster and the network on threads of their own, so a terminal that takes no output stops neither.
+pub(super) fn spawn_server(
+    scenario: Arc<Scenario>,
+    start: LaboratoryOptions,
+    folder: Option<JournalFolder>,
+    port: OpenPort,
+    class: Arc<Classroom>,
+) -> io::Result<ActorHandle> {
+    let handle = spawn_cluster(scenario, start, JournalWriter::new(folder, Arc::clone(&class)), &port)?;
+    let (answers, network) = (serve::run(port, handle.clone(), class), runtime()?);
+    thread::Builder::new().name("network".into()).spawn(move || network.block_on(answers))?;
+    Ok(handle)
+}
+
 /// Starts the actor on a thread of its own: the cluster waits neither for the network nor for a screen.
-pub(super) fn spawn_cluster(
+fn spawn_cluster(
     scenario: Arc<Scenario>,
     start: LaboratoryOptions,
     journal: JournalWriter,
+    (listener, server): &OpenPort,
 ) -> io::Result<ActorHandle> {
+    let state = ServerState { address: listener.local_addr()?, codes: server.codes.clone() };
     let (started, handle) = std::sync::mpsc::channel();
     let run = move || {
         let cluster = runtime()?;
         let _here = cluster.enter();
         let (handle, task) = spawn_with_journal(scenario, start, journal);
+        handle.keep_state(StatePart::Server, &state);
         drop(started.send(handle));
         cluster.block_on(task).map_err(io::Error::other)
     };

@@ -4,15 +4,14 @@
 use std::{num::NonZeroUsize, sync::Arc};
 
 use crate::{
-    base::Seed,
     check::linear::{Budget, HistoryVerdict, OverallVerdict},
     cli::{
         args::AppearanceArgs,
         output::{CliResult, ConsoleOutput},
         screen,
-        serve::runtime,
+        serve::{PLACEHOLDER_OPTIONS, runtime},
     },
-    lab::{ClockState, LaboratoryOptions, LaboratoryRequest, StaleReadAction, spawn},
+    lab::{LaboratoryRequest, spawn},
     scenario::Scenario,
     terminal::guard::{EnterError, TerminalGuard},
     tui::{
@@ -45,12 +44,7 @@ pub(super) fn run(
     })?;
     let result = runtime().and_then(|runtime| {
         runtime.block_on(async {
-            let start = LaboratoryOptions {
-                seed: Seed(0),
-                first_stale_read: StaleReadAction::Ignore,
-                clock: ClockState::Running,
-            };
-            let (handle, _task) = spawn(Arc::new(Scenario::with_replicas(1)), start);
+            let (handle, _task) = spawn(Arc::new(Scenario::with_replicas(1)), PLACEHOLDER_OPTIONS);
             let requests = handle.requests.clone();
             // Requests a new frame for the verdict. After the user has left the screen nobody receives it.
             let verdicts = viewer.judge(threads, move || drop(requests.send(LaboratoryRequest::Frame)))?;
