@@ -59,6 +59,7 @@ use crate::{
         problem::{nearest, quoted},
         schema::schema,
     },
+    sentences::Refusal,
     system::IS_WEB_PAGE,
     tui::find::{PRESETS, SearchablePreset, ranked_matches},
 };
@@ -113,8 +114,22 @@ fn report_usage(error: &clap::Error, first: Option<&OsString>, out: &mut Console
     if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) { 0 } else { EXIT_REFUSED }
 }
 
+const NO_MANY_RUNS: &str = "error: a web page cannot play many runs; the program in a terminal can";
+
+/// The refusals come first, so the build for the web page leaves these commands out.
 fn dispatch(args: &Args, out: &mut ConsoleOutput) -> CliResult {
     match &args.command {
+        Some(CliCommand::Cures(_) | CliCommand::Sweep(_) | CliCommand::Merge(_)) if IS_WEB_PAGE => {
+            Err(NO_MANY_RUNS.into())
+        }
+        Some(CliCommand::Find(_)) if IS_WEB_PAGE => Err("error: `find` works only in a terminal".into()),
+        Some(CliCommand::Grade(_)) if IS_WEB_PAGE => Err("error: the web page cannot grade".into()),
+        Some(CliCommand::Staleness(_)) if IS_WEB_PAGE => {
+            Err("error: `laggard staleness` needs the installed program".into())
+        }
+        Some(CliCommand::Notes { .. }) if IS_WEB_PAGE => {
+            Err(format!("error: {}", Refusal::NeedsNativeProgram("the speaker's notes")))
+        }
         None if args.screen.linear => linear::run(&args.screen, out),
         None => screen::run(&args.screen, out),
         Some(CliCommand::Lesson { lessons, presentation }) => screen::run_lessons(lessons, presentation, out),
@@ -128,6 +143,7 @@ fn dispatch(args: &Args, out: &mut ConsoleOutput) -> CliResult {
             let format = if *json { ExplanationFormat::Json } else { ExplanationFormat::Sentences };
             match (why, seeds) {
                 (Some(subject), _) => why::why(&scenario, seed, (subject, at), format, out),
+                (None, Some(_)) if IS_WEB_PAGE => Err(NO_MANY_RUNS.into()),
                 (None, Some(seeds)) => sweep::run_seeds(&scenario, *seeds, format, out),
                 (None, None) if *json => Ok(json::run(&scenario, seed, out)),
                 (None, None) => Ok(headless::run(&scenario, seed, out)),

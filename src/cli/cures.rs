@@ -6,14 +6,13 @@ use super::{
     figure_tables::{NamedRow, paragraph, runs_text, table_text, workload_text},
     given::{apply_changes, load},
     output::{CliResult, ConsoleOutput},
-    sweep::{NOT_IN_A_PAGE, play_all},
+    sweep::play_all,
     sweep_args::CuresArgs,
 };
 use crate::{
     scenario::{PresetChange, Scenario},
     statistics::{CureRanking, PooledFigures, cure_candidates, own_settings},
     sweep::{ShardIndex, SweepPlan, SweepVariant, VariantSettings},
-    system::IS_WEB_PAGE,
     terminal::shell::{set_options, shell_quote},
 };
 
@@ -21,9 +20,6 @@ use crate::{
 const MIN_RUNS: u64 = 16;
 
 pub(super) fn cures(args: &CuresArgs, out: &mut ConsoleOutput) -> CliResult {
-    if IS_WEB_PAGE {
-        return Err(NOT_IN_A_PAGE.into());
-    }
     let scenario = apply_changes(load(&args.preset, out)?, &args.set)?;
     if scenario.script.is_empty() && scenario.workload.is_none() {
         return Err(format!(

@@ -14,7 +14,7 @@ use crate::{
         locate::is_forbidden,
         problem::{nearest, quoted},
     },
-    system::{IS_WEB_PAGE, WriteMode, write_whole_file},
+    system::{WriteMode, write_whole_file},
     terminal::shell::{set_options, shell_quote},
 };
 
@@ -30,9 +30,6 @@ const EXIT_NOT_FOUND: u8 = 1;
 const MAX_NAME_PART: usize = 40;
 
 pub(super) fn find(args: &FindArgs, out: &mut ConsoleOutput) -> CliResult {
-    if IS_WEB_PAGE {
-        return Err("error: `find` works only in a terminal".into());
-    }
     let error = |why: String| format!("error: {why}");
     let faults = allowed_faults(&args.faults)?;
     let is_piped = args.output.as_deref() == Some(Path::new("-"));

@@ -9,7 +9,6 @@ use crate::{
     base::Seed,
     check::Verdict,
     lab::grading::{Challenge, GradeResult, SubmissionGrade},
-    system::IS_WEB_PAGE,
 };
 
 use super::{
@@ -30,9 +29,6 @@ struct Submission {
 }
 
 pub(super) fn grade(args: &GradeArgs, out: &mut ConsoleOutput) -> CliResult {
-    if IS_WEB_PAGE {
-        return Err("error: the web page cannot grade".into());
-    }
     let challenge = Challenge::new(load(&args.challenge, out)?)
         .map_err(|why| format!("error: `{}` {why}", printable(&args.challenge)))?;
     if !args.seeds.is_empty() {

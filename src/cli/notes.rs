@@ -4,8 +4,6 @@ use std::io::{self, IsTerminal as _};
 
 use crate::{
     classroom::speaker_screen::{self, NotesPage},
-    sentences::Refusal,
-    system::IS_WEB_PAGE,
     terminal::guard::TerminalGuard,
 };
 
@@ -16,9 +14,6 @@ use super::{
 };
 
 pub(super) fn notes(look: &AppearanceArgs, out: &mut ConsoleOutput) -> CliResult {
-    if IS_WEB_PAGE {
-        return Err(format!("error: {}", Refusal::NeedsNativeProgram("the speaker's notes")));
-    }
     if !io::stdout().is_terminal() {
         let page = NotesPage::current();
         let page = page.ok_or("error: no lesson was ever opened here\n`laggard lesson` begins the course")?;

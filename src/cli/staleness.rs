@@ -9,7 +9,6 @@ use crate::{
     latencies::{BucketPosition, Measurement, OptionSyntax, PUBLISHED_FITS},
     scenario::{Scenario, problem::quoted},
     sim::Simulation,
-    system::IS_WEB_PAGE,
 };
 
 use super::{
@@ -29,9 +28,6 @@ const MAX_DEFAULT_RUNS: u32 = 10_000;
 const MAX_WAITS: usize = 100;
 
 pub(super) fn staleness(args: &StalenessArgs, out: &mut ConsoleOutput) -> CliResult {
-    if IS_WEB_PAGE {
-        return Err("error: `laggard staleness` needs the installed program".into());
-    }
     if args.after.len() > MAX_WAITS {
         return Err(format!("error: --after takes at most {MAX_WAITS} times"));
     }

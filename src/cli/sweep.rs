@@ -28,14 +28,11 @@ use crate::{
         MergeError, RowFormat, SeedRange, ShardIndex, ShardName, ShardSet, ShardWriter, SweepAxis, SweepPlan,
         SweepRow, SweepVariant, VariantSettings,
     },
-    system::{IS_WEB_PAGE, exit_on_termination, survive_file_size_limit},
+    system::{exit_on_termination, survive_file_size_limit},
 };
 
 /// A second try may help.
 const EXIT_INCOMPLETE: u8 = 1;
-
-pub(super) const NOT_IN_A_PAGE: &str =
-    "error: a web page cannot play many runs; the program in a terminal can";
 
 /// Prints rows as they come, or adds them up for a table or a plot.
 #[derive(Debug)]
@@ -133,9 +130,6 @@ fn print_rows(
 
 /// `laggard sweep`.
 pub(super) fn sweep(args: &SweepArgs, out: &mut ConsoleOutput) -> CliResult {
-    if IS_WEB_PAGE {
-        return Err(NOT_IN_A_PAGE.into());
-    }
     exit_on_termination();
     let mut output = args.output;
     let is_summary =
@@ -260,9 +254,6 @@ fn write_shard(
 
 /// `laggard merge`.
 pub(super) fn merge(args: &MergeArgs, out: &mut ConsoleOutput) -> CliResult {
-    if IS_WEB_PAGE {
-        return Err(NOT_IN_A_PAGE.into());
-    }
     out.failed_write_status = EXIT_INCOMPLETE;
     let merged = ShardSet::find(&args.paths).and_then(|shards| {
         let (mut printer, seeds) =
@@ -287,9 +278,6 @@ pub(super) fn run_seeds(
     format: ExplanationFormat,
     out: &mut ConsoleOutput,
 ) -> CliResult {
-    if IS_WEB_PAGE {
-        return Err(NOT_IN_A_PAGE.into());
-    }
     let (title, settings, mut pooled) =
         (scenario.title.clone(), VariantSettings::default(), PooledFigures::default());
     let has_claims = !scenario.expect.is_empty() || scenario.script.iter().any(|step| step.claim.is_some());
