@@ -63,11 +63,10 @@ use crate::{
     system::IS_WEB_PAGE,
     tui::find::{PRESETS, SearchablePreset, ranked_matches},
 };
-use args::{Args, CliCommand};
-use given::{apply_changes, hint, is_name, load, parse_time};
+use args::{Args, CliCommand, RunArgs};
+use given::{apply_changes, hint, is_name, load};
 use output::{CliResult, ConsoleOutput, EXIT_REFUSED};
 pub use settings::settings_table;
-use why::ExplanationFormat;
 
 /// Runs the program and returns its exit status.
 pub fn run() -> u8 {
@@ -136,19 +135,7 @@ fn dispatch(args: &Args, out: &mut ConsoleOutput) -> CliResult {
         Some(CliCommand::Play(args)) => play::play(args, out),
         Some(CliCommand::Notes { appearance }) => notes::notes(appearance, out),
         Some(CliCommand::New { name }) => new::new(name.as_deref(), out),
-        Some(CliCommand::Run { preset, json, seed, seeds, set, why, at }) => {
-            let scenario = apply_changes(load(preset, out)?, set)?;
-            let seed = seed.map_or(scenario.seed, Seed);
-            let at = at.as_deref().map(|at| parse_time(at, "--at")).transpose()?;
-            let format = if *json { ExplanationFormat::Json } else { ExplanationFormat::Sentences };
-            match (why, seeds) {
-                (Some(subject), _) => why::why(&scenario, seed, (subject, at), format, out),
-                (None, Some(_)) if IS_WEB_PAGE => Err(NO_MANY_RUNS.into()),
-                (None, Some(seeds)) => sweep::run_seeds(&scenario, *seeds, format, out),
-                (None, None) if *json => Ok(json::run(&scenario, seed, out)),
-                (None, None) => Ok(headless::run(&scenario, seed, out)),
-            }
-        }
+        Some(CliCommand::Run(args)) => run_preset(args, out),
         Some(CliCommand::Cures(args)) => cures::cures(args, out),
         Some(CliCommand::Sweep(args)) => sweep::sweep(args, out),
         Some(CliCommand::Merge(args)) => sweep::merge(args, out),
@@ -171,6 +158,18 @@ fn dispatch(args: &Args, out: &mut ConsoleOutput) -> CliResult {
             Ok(0)
         }
         Some(CliCommand::Man) => Ok(man(out)),
+    }
+}
+
+fn run_preset(args: &RunArgs, out: &mut ConsoleOutput) -> CliResult {
+    let scenario = apply_changes(load(&args.preset, out)?, &args.set)?;
+    let seed = args.seed.map_or(scenario.seed, Seed);
+    match (&args.why, args.seeds) {
+        (Some(what), _) => why::why(&scenario, seed, what, args, out),
+        (None, Some(_)) if IS_WEB_PAGE => Err(NO_MANY_RUNS.into()),
+        (None, Some(seeds)) => Ok(sweep::run_seeds(&scenario, seeds, args, out)),
+        (None, None) if args.json => Ok(json::run(&scenario, seed, out)),
+        (None, None) => Ok(headless::run(&scenario, seed, out)),
     }
 }
 

@@ -161,29 +161,7 @@ pub(super) enum CliCommand {
         name: Option<String>,
     },
     /// Run a preset's script without a screen and judge its expectations
-    Run {
-        /// A built-in name, a YAML file, or - for standard input
-        preset: String,
-        /// One JSON object a line: the header, every fact, the verdicts; with --seeds, a line for each run
-        #[arg(long)]
-        json: bool,
-        /// Run with this seed instead of the preset's
-        #[arg(long, value_name = "N")]
-        seed: Option<u64>,
-        /// Run with each of these seeds, such as 1..1000, and say in how many it goes wrong
-        #[arg(long, value_name = "FIRST..LAST", conflicts_with_all = ["seed", "why"])]
-        seeds: Option<SeedRange>,
-        /// Change the preset first, such as cluster.clocks=hlc, levels=quorum or clocks=right; as often as wanted
-        #[arg(long, value_name = "PATH=VALUE")]
-        set: Vec<String>,
-        /// Say why a replica (tokyo, tokyo:cart), a write (w3) or the last-read is as it is, what will make it right, and
-        /// what would have prevented it
-        #[arg(long, value_name = "WHAT")]
-        why: Option<String>,
-        /// When that is asked, such as 2.5s [default: at the end]
-        #[arg(long, value_name = "TIME", requires = "why")]
-        at: Option<String>,
-    },
+    Run(RunArgs),
     /// Try each cure that fits a preset over many seeds: what does it cure, and at what price?
     #[command(after_help = CURES_HELP)]
     Cures(CuresArgs),
@@ -246,6 +224,31 @@ pub(super) enum CliCommand {
     Completions { shell: Shell },
     /// Print the manual page
     Man,
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct RunArgs {
+    /// A built-in name, a YAML file, or - for standard input
+    pub(super) preset: String,
+    /// One JSON object a line: the header, every fact, the verdicts; with --seeds, a line for each run
+    #[arg(long)]
+    pub(super) json: bool,
+    /// Run with this seed instead of the preset's
+    #[arg(long, value_name = "N")]
+    pub(super) seed: Option<u64>,
+    /// Run with each of these seeds, such as 1..1000, and say in how many it goes wrong
+    #[arg(long, value_name = "FIRST..LAST", conflicts_with_all = ["seed", "why"])]
+    pub(super) seeds: Option<SeedRange>,
+    /// Change the preset first, such as cluster.clocks=hlc, levels=quorum or clocks=right; as often as wanted
+    #[arg(long, value_name = "PATH=VALUE")]
+    pub(super) set: Vec<String>,
+    /// Say why a replica (tokyo, tokyo:cart), a write (w3) or the last-read is as it is, what will make it right, and
+    /// what would have prevented it
+    #[arg(long, value_name = "WHAT")]
+    pub(super) why: Option<String>,
+    /// When that is asked, such as 2.5s [default: at the end]
+    #[arg(long, value_name = "TIME", requires = "why")]
+    pub(super) at: Option<String>,
 }
 
 const EXPORT_HELP: &str = "\

@@ -3,7 +3,7 @@
 use std::{fmt::Write as _, sync::Arc};
 
 use super::{
-    figure_tables::{NamedRow, paragraph, runs_text, table_text, workload_text},
+    figure_tables::{NamedRow, heading_text, runs_text, table_text},
     given::{apply_changes, load},
     output::{CliResult, ConsoleOutput},
     sweep::play_all,
@@ -42,12 +42,7 @@ pub(super) fn cures(args: &CuresArgs, out: &mut ConsoleOutput) -> CliResult {
     play_all(&plan, args.threads, |row| pooled[row.variant].add(row.seed, &row.figures));
     let played = changes.into_iter().zip(pooled[1..].iter().map(PooledFigures::estimates));
     let ranking = CureRanking::new(pooled[0].runs(), pooled[0].estimates(), played);
-    out.print(&paragraph(&format!(
-        "{}  ({})",
-        scenario.title,
-        runs_text(ranking.runs, pooled.len(), args.seeds)
-    )));
-    out.print(&workload_text(&scenario));
+    out.print(&heading_text(&scenario, &runs_text(ranking.runs, pooled.len(), args.seeds)));
     out.print(&format!("\n{}{}", table_text("", &named_rows(&ranking)), settings_text(&ranking, &scenario)));
     if ranking.runs < MIN_RUNS {
         out.print("\nWith so few runs, chance may decide the order. Try more --seeds.\n");
@@ -60,11 +55,8 @@ fn named_rows(ranking: &CureRanking) -> Vec<NamedRow<'_>> {
     for group in ranking.cures.chunk_by(|a, b| a.effect == b.effect) {
         for (index, cure) in group.iter().enumerate() {
             let name = format!("{}. {}", rows.len(), cure.change.description);
-            rows.push(NamedRow {
-                group: (index == 0).then(|| cure.effect.heading()),
-                name,
-                figures: &cure.figures,
-            });
+            let group = (index == 0).then(|| cure.effect.heading());
+            rows.push(NamedRow { group, name, figures: &cure.figures });
         }
     }
     rows

@@ -44,15 +44,17 @@ pub(super) fn runs_text(runs: u64, rows: usize, seeds: SeedRange) -> String {
     format!("{runs}{}, seeds {seeds}", if rows > 1 { " each" } else { "" })
 }
 
-/// A line about the workload, which decides the figures as much as the cluster does. Empty without one.
-pub(super) fn workload_text(scenario: &Scenario) -> String {
-    let Some(workload) = &scenario.workload else { return String::new() };
+/// The title with the runs, and a line about the workload, which decides the figures as much as the cluster does.
+pub(super) fn heading_text(scenario: &Scenario, runs: &str) -> String {
+    let title = paragraph(&format!("{}  ({runs})", scenario.title));
+    let Some(workload) = &scenario.workload else { return title };
     let [keys, clients] = [(workload.keys.len(), "key"), (scenario.clients.len(), "client")]
         .map(|(count, what)| pluralize(count as u64, what));
-    paragraph(&format!(
-        "Workload: an operation every {} on average, {} reads, {keys}, {clients}.",
-        workload.mean_interval, workload.reads
-    ))
+    title
+        + &paragraph(&format!(
+            "Workload: an operation every {} on average, {} reads, {keys}, {clients}.",
+            workload.mean_interval, workload.reads
+        ))
 }
 
 /// Lines of at most the width of the output, except for longer words.

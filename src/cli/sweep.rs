@@ -11,14 +11,14 @@ use std::{
 use serde_yaml::{Mapping, Value as Yaml};
 
 use super::{
-    figure_tables::{NamedRow, output_width, paragraph, runs_text, table_text, workload_text},
+    args::RunArgs,
+    figure_tables::{NamedRow, heading_text, output_width, paragraph, runs_text, table_text},
     given::{apply_changes, load},
     headless::expectation_text,
     output::{CliResult, ConsoleOutput, file_error},
     progress::ProgressLine,
     sweep_args::{MergeArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
     threads::thread_count,
-    why::ExplanationFormat,
 };
 use crate::{
     lab,
@@ -275,15 +275,14 @@ pub(super) fn merge(args: &MergeArgs, out: &mut ConsoleOutput) -> CliResult {
 pub(super) fn run_seeds(
     scenario: &Arc<Scenario>,
     seeds: SeedRange,
-    format: ExplanationFormat,
+    args: &RunArgs,
     out: &mut ConsoleOutput,
-) -> CliResult {
-    let (title, settings, mut pooled) =
-        (scenario.title.clone(), VariantSettings::default(), PooledFigures::default());
+) -> u8 {
+    let (settings, mut pooled) = (VariantSettings::default(), PooledFigures::default());
     let has_claims = !scenario.expect.is_empty() || scenario.script.iter().any(|step| step.claim.is_some());
     let variants = vec![SweepVariant { settings: settings.clone(), scenario: Arc::clone(scenario) }];
     let plan = SweepPlan { variants, seeds, shard: ShardIndex::WHOLE };
-    if matches!(format, ExplanationFormat::Json) {
+    if args.json {
         print_rows(&plan, None, out, |row, out| {
             let mut line = String::new();
             RowFormat::JsonLines.write(&mut line, row, &settings);
@@ -293,8 +292,7 @@ pub(super) fn run_seeds(
     } else {
         play_all(&plan, None, |row| pooled.add(row.seed, &row.figures));
         let row = NamedRow { group: None, name: String::new(), figures: &pooled.estimates() };
-        out.print(&paragraph(&format!("{title}  ({})", runs_text(pooled.runs(), 1, seeds))));
-        out.print(&workload_text(scenario));
+        out.print(&heading_text(scenario, &runs_text(pooled.runs(), 1, seeds)));
         out.print(&format!("\n{}\n{}", table_text("", &[row]), findings_text(&pooled)));
         let open =
             [RunCount::FailedExpectations, RunCount::UnknownExpectations].map(|it| pooled.affected(it));
@@ -308,7 +306,7 @@ pub(super) fn run_seeds(
         }
     }
     let codes = [(RunCount::FailedExpectations, 1), (RunCount::UnknownExpectations, 3)];
-    Ok(codes.into_iter().find(|(count, _)| pooled.affected(*count).is_some()).map_or(0, |(_, code)| code))
+    codes.into_iter().find(|(count, _)| pooled.affected(*count).is_some()).map_or(0, |(_, code)| code)
 }
 
 /// In how many runs each thing goes wrong, and the first of them.

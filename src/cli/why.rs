@@ -6,13 +6,16 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::{
+    args::RunArgs,
+    given::parse_time,
     long_run::with_progress_message,
     output::{CliResult, ConsoleOutput},
 };
 use crate::{
     action::Command,
-    base::{KeyId, Seed, SimTime, WriteId},
+    base::{Seed, WriteId},
     check::{Anomaly, AnomalyKind},
+    export::find_key,
     lab::{
         self, Narrator, Timeline, ToldRead,
         diagnosis::{
@@ -28,20 +31,14 @@ use crate::{
     terminal::shell::set_options,
 };
 
-/// How the answer is written.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum ExplanationFormat {
-    Sentences,
-    Json,
-}
-
 pub(super) fn why(
     scenario: &Arc<Scenario>,
     seed: Seed,
-    (what, at): (&str, Option<SimTime>),
-    form: ExplanationFormat,
+    what: &str,
+    args: &RunArgs,
     out: &mut ConsoleOutput,
 ) -> CliResult {
+    let at = args.at.as_deref().map(|at| parse_time(at, "--at")).transpose()?;
     let mut timeline =
         with_progress_message(&scenario.title, scenario, || lab::run(scenario, seed, |_, _| {})).timeline;
     if let Some(at) = at {
@@ -57,7 +54,7 @@ pub(super) fn why(
     let question = parse_question(&mut timeline, what);
     let question = question.map_err(|problem| format!("error: --why {}: {problem}", quoted(what)))?;
     let (sentences, findings) = answer(&timeline, &question);
-    if form == ExplanationFormat::Json {
+    if args.json {
         return out.write_output(&format!("{}\n", to_json(what, &timeline, &findings, &sentences)), None);
     }
     for sentence in scenario.caveat.map(str::to_owned).into_iter().chain(sentences) {
@@ -120,12 +117,9 @@ fn parse_replica(simulation: &Simulation, what: &str) -> Result<DiagnosisSubject
         )
     })?;
     let Some(key) = key else { return Ok(DiagnosisSubject::Replica(node, scenario.focus)) };
-    let keys = simulation.keys();
-    let index = keys
-        .iter()
-        .position(|known| **known == *key)
-        .ok_or_else(|| format!("there is no key {}\nhelp: its keys are {}", quoted(key), keys.join(", ")))?;
-    Ok(DiagnosisSubject::Replica(node, KeyId::at(index)))
+    let unknown =
+        |_| format!("there is no key {}\nhelp: its keys are {}", quoted(key), simulation.keys().join(", "));
+    Ok(DiagnosisSubject::Replica(node, find_key(simulation, key).map_err(unknown)?))
 }
 
 fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion, String> {
