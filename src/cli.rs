@@ -65,16 +65,16 @@ use crate::{
 };
 use args::{Args, CliCommand, RunArgs};
 use given::{apply_changes, hint, is_name, load};
-use output::{CliResult, ConsoleOutput, EXIT_REFUSED};
+use output::{CliResult, EXIT_REFUSED, OutputGuard, print, print_error, write_output};
 pub use settings::settings_table;
 
 /// Runs the program and returns its exit status.
 pub fn run() -> u8 {
-    let out = &mut ConsoleOutput::default();
-    run_command_line(out).unwrap_or_else(|why| out.refuse(&why))
+    let _output = OutputGuard;
+    run_command_line().inspect_err(|why| print_error(why)).unwrap_or(EXIT_REFUSED)
 }
 
-fn run_command_line(out: &mut ConsoleOutput) -> CliResult {
+fn run_command_line() -> CliResult {
     let mut words: Vec<OsString> = std::env::args_os().collect();
     let link = words.get(1).and_then(|word| word.to_str()).filter(|word| RunLink::is_link(word));
     let (is_link, mut link_version) = (link.is_some(), None);
@@ -85,7 +85,7 @@ fn run_command_line(out: &mut ConsoleOutput) -> CliResult {
     }
     let mut args = match Args::try_parse_from(&words) {
         Ok(args) => args,
-        Err(error) => return Ok(report_usage(&error, words.get(1), out)),
+        Err(error) => return Ok(report_usage(&error, words.get(1))),
     };
     let is_game = matches!(&args.command, Some(CliCommand::Play(play)) if play.class.is_none());
     match args.presentation() {
@@ -98,15 +98,15 @@ fn run_command_line(out: &mut ConsoleOutput) -> CliResult {
         }
         _ => {}
     }
-    dispatch(&args, out)
+    dispatch(&args)
 }
 
 /// Help and version are answers; every other error is a refusal.
-fn report_usage(error: &clap::Error, first: Option<&OsString>, out: &mut ConsoleOutput) -> u8 {
+fn report_usage(error: &clap::Error, first: Option<&OsString>) -> u8 {
     let beside_a_verb = error.get(ContextKind::InvalidSubcommand).is_some();
     match (error.kind(), first) {
         (ErrorKind::ArgumentConflict, Some(first)) if beside_a_verb => {
-            out.error(&misplaced_argument_error(&first.to_string_lossy()));
+            print_error(&misplaced_argument_error(&first.to_string_lossy()));
         }
         _ => drop(error.print()),
     }
@@ -116,7 +116,7 @@ fn report_usage(error: &clap::Error, first: Option<&OsString>, out: &mut Console
 const NO_MANY_RUNS: &str = "error: a web page cannot play many runs; the program in a terminal can";
 
 /// The refusals come first, so the build for the web page leaves these commands out.
-fn dispatch(args: &Args, out: &mut ConsoleOutput) -> CliResult {
+fn dispatch(args: &Args) -> CliResult {
     match &args.command {
         Some(CliCommand::Cures(_) | CliCommand::Sweep(_) | CliCommand::Merge(_)) if IS_WEB_PAGE => {
             Err(NO_MANY_RUNS.into())
@@ -129,47 +129,47 @@ fn dispatch(args: &Args, out: &mut ConsoleOutput) -> CliResult {
         Some(CliCommand::Notes { .. }) if IS_WEB_PAGE => {
             Err(format!("error: {}", Refusal::NeedsNativeProgram("the speaker's notes")))
         }
-        None if args.screen.linear => linear::run(&args.screen, out),
-        None => screen::run(&args.screen, out),
-        Some(CliCommand::Lesson { lessons, presentation }) => screen::run_lessons(lessons, presentation, out),
-        Some(CliCommand::Play(args)) => play::play(args, out),
-        Some(CliCommand::Notes { appearance }) => notes::notes(appearance, out),
-        Some(CliCommand::New { name }) => new::new(name.as_deref(), out),
-        Some(CliCommand::Run(args)) => run_preset(args, out),
-        Some(CliCommand::Cures(args)) => cures::cures(args, out),
-        Some(CliCommand::Sweep(args)) => sweep::sweep(args, out),
-        Some(CliCommand::Merge(args)) => sweep::merge(args, out),
-        Some(CliCommand::Check { presets, seed }) => Ok(headless::check(presets, seed.map(Seed), out)),
-        Some(CliCommand::Find(args)) => find::find(args, out),
-        Some(CliCommand::Serve(args)) => serve::serve(args, out),
-        Some(CliCommand::Export(args)) => export::export(args, out),
-        Some(CliCommand::Handout(args)) => handout::handout(args, out),
-        Some(CliCommand::Grade(args)) => grade::grade(args, out),
-        Some(CliCommand::Link { preset, seed, page }) => link::print_link(preset, seed.map(Seed), page, out),
-        Some(CliCommand::Judge(args)) => judge::judge(args, out),
-        Some(CliCommand::Staleness(args)) => staleness::staleness(args, out),
-        Some(CliCommand::List { words }) => list(words, out),
-        Some(CliCommand::Systems { name, json }) => systems::systems(name.as_deref(), *json, out),
-        Some(CliCommand::Schema) => out.write_output(&format!("{:#}\n", schema()), None),
+        None if args.screen.linear => linear::run(&args.screen),
+        None => screen::run(&args.screen),
+        Some(CliCommand::Lesson { lessons, presentation }) => screen::run_lessons(lessons, presentation),
+        Some(CliCommand::Play(args)) => play::play(args),
+        Some(CliCommand::Notes { appearance }) => notes::notes(appearance),
+        Some(CliCommand::New { name }) => new::new(name.as_deref()),
+        Some(CliCommand::Run(args)) => run_preset(args),
+        Some(CliCommand::Cures(args)) => cures::cures(args),
+        Some(CliCommand::Sweep(args)) => sweep::sweep(args),
+        Some(CliCommand::Merge(args)) => sweep::merge(args),
+        Some(CliCommand::Check { presets, seed }) => Ok(headless::check(presets, seed.map(Seed))),
+        Some(CliCommand::Find(args)) => find::find(args),
+        Some(CliCommand::Serve(args)) => serve::serve(args),
+        Some(CliCommand::Export(args)) => export::export(args),
+        Some(CliCommand::Handout(args)) => handout::handout(args),
+        Some(CliCommand::Grade(args)) => grade::grade(args),
+        Some(CliCommand::Link { preset, seed, page }) => link::print_link(preset, seed.map(Seed), page),
+        Some(CliCommand::Judge(args)) => judge::judge(args),
+        Some(CliCommand::Staleness(args)) => staleness::staleness(args),
+        Some(CliCommand::List { words }) => list(words),
+        Some(CliCommand::Systems { name, json }) => systems::systems(name.as_deref(), *json),
+        Some(CliCommand::Schema) => write_output(&format!("{:#}\n", schema()), None),
         Some(CliCommand::Completions { shell }) => {
             let mut text = Vec::new();
             clap_complete::generate(*shell, &mut Args::command(), "laggard", &mut text);
-            out.print_bytes(&text);
+            print(&String::from_utf8_lossy(&text));
             Ok(0)
         }
-        Some(CliCommand::Man) => Ok(man(out)),
+        Some(CliCommand::Man) => Ok(man()),
     }
 }
 
-fn run_preset(args: &RunArgs, out: &mut ConsoleOutput) -> CliResult {
-    let scenario = apply_changes(load(&args.preset, out)?, &args.set)?;
+fn run_preset(args: &RunArgs) -> CliResult {
+    let scenario = apply_changes(load(&args.preset)?, &args.set)?;
     let seed = args.seed.map_or(scenario.seed, Seed);
     match (&args.why, args.seeds) {
-        (Some(what), _) => why::why(&scenario, seed, what, args, out),
+        (Some(what), _) => why::why(&scenario, seed, what, args),
         (None, Some(_)) if IS_WEB_PAGE => Err(NO_MANY_RUNS.into()),
-        (None, Some(seeds)) => Ok(sweep::run_seeds(&scenario, seeds, args, out)),
-        (None, None) if args.json => Ok(json::run(&scenario, seed, out)),
-        (None, None) => Ok(headless::run(&scenario, seed, out)),
+        (None, Some(seeds)) => Ok(sweep::run_seeds(&scenario, seeds, args)),
+        (None, None) if args.json => Ok(json::run(&scenario, seed)),
+        (None, None) => Ok(headless::run(&scenario, seed)),
     }
 }
 
@@ -187,14 +187,14 @@ fn misplaced_argument_error(first: &str) -> String {
     }
 }
 
-fn list(words: &[String], out: &mut ConsoleOutput) -> CliResult {
+fn list(words: &[String]) -> CliResult {
     let found = ranked_matches(PRESETS.iter(), |preset| preset.match_rank(&words.join(" ")));
     if found.is_empty() {
         return Err(no_match_error(words));
     }
     let widest = found.iter().map(|preset| preset.name.len()).max().unwrap_or(0);
     for SearchablePreset { name, title, .. } in found {
-        out.print(&format!("{name:<widest$}  {title}\n"));
+        print(&format!("{name:<widest$}  {title}\n"));
     }
     Ok(0)
 }
@@ -214,22 +214,22 @@ fn no_match_error(words: &[String]) -> String {
     format!("error: no preset has to do with {}\n{near}{ALL}", quoted(unknown))
 }
 
-fn man(out: &mut ConsoleOutput) -> u8 {
+fn man() -> u8 {
     let mut page = Vec::new();
     let rendered = clap_mangen::Man::new(Args::command()).render(&mut page);
     debug_assert!(rendered.is_ok(), "writing to memory cannot fail");
-    out.print_bytes(&page);
-    out.print(".SH FILES\n.TP\n\\fI$XDG_CONFIG_HOME/laggard/config.yaml\\fR\n");
-    out.print("Else \\fI~/.config/laggard/config.yaml\\fR: how the screen looks, one setting a line.\n");
+    print(&String::from_utf8_lossy(&page));
+    print(".SH FILES\n.TP\n\\fI$XDG_CONFIG_HOME/laggard/config.yaml\\fR\n");
+    print("Else \\fI~/.config/laggard/config.yaml\\fR: how the screen looks, one setting a line.\n");
     for setting in &settings::SETTINGS {
         let words = (setting.choices)().join(", ").replace('-', "\\-");
         let doc = setting.doc.replace('`', "").replace('-', "\\-");
-        out.print(&format!(".TP\n\\fB{}\\fR: {words}\n{doc}\n", setting.key));
+        print(&format!(".TP\n\\fB{}\\fR: {words}\n{doc}\n", setting.key));
     }
-    out.print(".SH KEYS\n");
+    print(".SH KEYS\n");
     for entry in crate::tui::registry::TABLE {
         let keys = crate::tui::registry::keys_of(entry.action).replace('\\', "\\\\").replace('-', "\\-");
-        out.print(&format!(".TP\n\\fB{keys}\\fR\n{}\n", entry.doc));
+        print(&format!(".TP\n\\fB{keys}\\fR\n{}\n", entry.doc));
     }
     0
 }

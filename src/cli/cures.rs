@@ -5,7 +5,7 @@ use std::{fmt::Write as _, sync::Arc};
 use super::{
     figure_tables::{NamedRow, heading_text, runs_text, table_text},
     given::{apply_changes, load},
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, print},
     sweep::play_all,
     sweep_args::CuresArgs,
 };
@@ -19,8 +19,8 @@ use crate::{
 /// Fewer runs give no useful intervals.
 const MIN_RUNS: u64 = 16;
 
-pub(super) fn cures(args: &CuresArgs, out: &mut ConsoleOutput) -> CliResult {
-    let scenario = apply_changes(load(&args.preset, out)?, &args.set)?;
+pub(super) fn cures(args: &CuresArgs) -> CliResult {
+    let scenario = apply_changes(load(&args.preset)?, &args.set)?;
     if scenario.script.is_empty() && scenario.workload.is_none() {
         return Err(format!(
             "error: nobody reads or writes in this preset\nhelp: give it a script, or random clients: laggard cures {} --set 'workload={{}}'",
@@ -42,10 +42,10 @@ pub(super) fn cures(args: &CuresArgs, out: &mut ConsoleOutput) -> CliResult {
     play_all(&plan, args.threads, |row| pooled[row.variant].add(row.seed, &row.figures));
     let played = changes.into_iter().zip(pooled[1..].iter().map(PooledFigures::estimates));
     let ranking = CureRanking::new(pooled[0].runs(), pooled[0].estimates(), played);
-    out.print(&heading_text(&scenario, &runs_text(ranking.runs, pooled.len(), args.seeds)));
-    out.print(&format!("\n{}{}", table_text("", &named_rows(&ranking)), settings_text(&ranking, &scenario)));
+    print(&heading_text(&scenario, &runs_text(ranking.runs, pooled.len(), args.seeds)));
+    print(&format!("\n{}{}", table_text("", &named_rows(&ranking)), settings_text(&ranking, &scenario)));
     if ranking.runs < MIN_RUNS {
-        out.print("\nWith so few runs, chance may decide the order. Try more --seeds.\n");
+        print("\nWith so few runs, chance may decide the order. Try more --seeds.\n");
     }
     Ok(0)
 }

@@ -7,7 +7,7 @@ use super::{
     given::{export_error, load},
     handout::load_content,
     long_run::with_progress_message,
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, print_error, write_output},
 };
 use crate::{
     base::Seed,
@@ -17,16 +17,16 @@ use crate::{
     terminal::cast::AsciicastVersion,
 };
 
-pub(super) fn export(args: &ExportArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn export(args: &ExportArgs) -> CliResult {
     let format = match args.format {
         ExportFormatArg::Shiviz => Some(ExportFormat::Shiviz),
         ExportFormatArg::Edn => Some(ExportFormat::Edn),
         ExportFormatArg::Json => Some(ExportFormat::Json),
         ExportFormatArg::Csv => Some(ExportFormat::Csv),
         ExportFormatArg::Html => None,
-        ExportFormatArg::Svg => return pictures::export_svg(args, out),
-        ExportFormatArg::Cast => return pictures::export_cast(args, AsciicastVersion::Two, out),
-        ExportFormatArg::Cast3 => return pictures::export_cast(args, AsciicastVersion::Three, out),
+        ExportFormatArg::Svg => return pictures::export_svg(args),
+        ExportFormatArg::Cast => return pictures::export_cast(args, AsciicastVersion::Two),
+        ExportFormatArg::Cast3 => return pictures::export_cast(args, AsciicastVersion::Three),
     };
     if args.animate || args.picture != PictureArgs::default() {
         return Err("error: --at, --from, --animate, --size, --view, --layout, --theme and --big are for pictures\nhelp: --format svg or cast, or leave them out".into());
@@ -38,21 +38,21 @@ pub(super) fn export(args: &ExportArgs, out: &mut ConsoleOutput) -> CliResult {
         ));
     }
     let Some(format) = format else {
-        let content = load_content(&args.preset, args.seed, &args.page, out)?;
-        return out.write_output(&page(&content), args.output.as_deref());
+        let content = load_content(&args.preset, args.seed, &args.page)?;
+        return write_output(&page(&content), args.output.as_deref());
     };
-    let scenario = load(&args.preset, out)?;
+    let scenario = load(&args.preset)?;
     let seed = args.seed.map_or(scenario.seed, Seed);
     let run = with_progress_message(&args.preset, &scenario, || {
         ExportedRun::from_scenario(&scenario, seed, format)
     });
     if lab::is_cut_off(&run.timeline) {
-        out.error(&format!(
+        print_error(&format!(
             "warning: the run is too long, so the export ends at {}",
             run.timeline.position().at
         ));
     }
     let key = args.key.as_deref();
     let text = run.text(format, key).map_err(|refused| export_error(&refused, key.unwrap_or_default()))?;
-    out.write_output(&text, args.output.as_deref())
+    write_output(&text, args.output.as_deref())
 }

@@ -21,7 +21,7 @@ use crate::{
 use super::{
     find_args::{DEFAULT_RUNS, FindArgs},
     given::{apply_changes, load},
-    output::{CliResult, ConsoleOutput, file_error},
+    output::{CliResult, file_error, print, print_error, write_output},
     threads::thread_count,
 };
 
@@ -29,14 +29,14 @@ const EXIT_NOT_FOUND: u8 = 1;
 /// In characters, for each of the two parts of a file's name.
 const MAX_NAME_PART: usize = 40;
 
-pub(super) fn find(args: &FindArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn find(args: &FindArgs) -> CliResult {
     let error = |why: String| format!("error: {why}");
     let faults = allowed_faults(&args.faults)?;
     let is_piped = args.output.as_deref() == Some(Path::new("-"));
     if let Some(path) = args.output.as_deref().filter(|path| !is_piped && path.exists()) {
         return Err(exists_error(path));
     }
-    let preset = without_script(&*load(&args.preset, out)?).map_err(error)?;
+    let preset = without_script(&*load(&args.preset)?).map_err(error)?;
     let preset = apply_changes(Arc::new(preset), &args.set)?;
     let threads = thread_count(args.threads);
     let options =
@@ -46,9 +46,9 @@ pub(super) fn find(args: &FindArgs, out: &mut ConsoleOutput) -> CliResult {
         SearchOutcome::NotFound { cut_off } => {
             let text = not_found_text(&search, args.runs, cut_off);
             if is_piped {
-                out.error(&text);
+                print_error(&text);
             } else {
-                out.print(&text);
+                print(&text);
             }
             Ok(EXIT_NOT_FOUND)
         }
@@ -59,12 +59,14 @@ pub(super) fn find(args: &FindArgs, out: &mut ConsoleOutput) -> CliResult {
                 preset.text
             );
             if is_piped {
-                return out.write_output(&text, None);
+                return write_output(&text, None);
             }
-            out.print(&found_text(&search, run, &preset));
+            print(&found_text(&search, run, &preset));
             let file = shell_quote(&save(&text, args, search.goal_name())?.to_string_lossy());
-            out.write_output(
-                &format!("Saved. Watch it (n plays the script), or read every event:\n  laggard {file}\n  laggard run {file}\n"),
+            write_output(
+                &format!(
+                    "Saved. Watch it (n plays the script), or read every event:\n  laggard {file}\n  laggard run {file}\n"
+                ),
                 None,
             )
         }

@@ -21,13 +21,13 @@ use crate::{
 use super::{
     args::Args,
     measured,
-    output::{CliResult, ConsoleOutput, document_error},
+    output::{CliResult, document_error, print_error},
 };
 
 /// Loads a preset by name, path or link.
-pub(super) fn load(argument: &str, out: &mut ConsoleOutput) -> CliResult<Arc<Scenario>> {
+pub(super) fn load(argument: &str) -> CliResult<Arc<Scenario>> {
     if is_journal(argument) {
-        return load_journal(argument, out).map(Arc::new);
+        return load_journal(argument).map(Arc::new);
     } else if RunLink::is_link(argument) {
         return linked_preset(argument).map(Arc::new);
     }
@@ -43,11 +43,11 @@ pub(super) fn is_journal(argument: &str) -> bool {
 }
 
 /// The run of a journal as a saved session.
-fn load_journal(path: &str, out: &mut ConsoleOutput) -> CliResult<Scenario> {
+fn load_journal(path: &str) -> CliResult<Scenario> {
     let run = fs::File::open(path).map_err(Into::into).and_then(|file| SavedRun::read(BufReader::new(file)));
     run.iter()
         .filter_map(SavedRun::damage_warning)
-        .for_each(|warning| out.error(&format!("warning: {warning}")));
+        .for_each(|warning| print_error(&format!("warning: {warning}")));
     run.and_then(SavedRun::into_session)
         .map_err(|why| format!("error: {} cannot be read: {why}", quoted(path)))
 }

@@ -16,7 +16,7 @@ use super::{
     grade_args::{GradeArgs, GradeFormat, NameSource},
     grade_files::{SubmissionFiles, read_submission, student_name},
     grade_table::{format_rows, printable},
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, print, print_error},
     threads::{share_out, thread_count},
 };
 
@@ -28,28 +28,28 @@ struct Submission {
     seed: Seed,
 }
 
-pub(super) fn grade(args: &GradeArgs, out: &mut ConsoleOutput) -> CliResult {
-    let challenge = Challenge::new(load(&args.challenge, out)?)
+pub(super) fn grade(args: &GradeArgs) -> CliResult {
+    let challenge = Challenge::new(load(&args.challenge)?)
         .map_err(|why| format!("error: `{}` {why}", printable(&args.challenge)))?;
     if !args.seeds.is_empty() {
-        return Ok(print_seeds(&challenge, args, out));
+        return Ok(print_seeds(&challenge, args));
     }
     let submission = |path: PathBuf| {
         let student = student_name(&path, args.names);
         Submission { seed: args.seed.map_or_else(|| challenge.student_seed(&student), Seed), student, path }
     };
-    let submissions: Vec<Submission> = find_files(args, out)?.into_iter().map(submission).collect();
+    let submissions: Vec<Submission> = find_files(args)?.into_iter().map(submission).collect();
     let grades = grade_all(&challenge, &submissions, thread_count(args.threads).get());
     let mut rows = vec![COLUMNS.map(str::to_owned).to_vec()];
     rows.extend(submissions.iter().zip(&grades).map(|(submission, grade)| row(submission, grade)));
-    out.print(&format_rows(&rows, args.format));
+    print(&format_rows(&rows, args.format));
     let count = |result: GradeResult| grades.iter().filter(|grade| grade.result == result).count();
     if args.format == GradeFormat::Table {
         let counts = GradeResult::ALL.map(|result| format!("{} {}", count(result), result.name()));
-        out.print(&format!("\n{}\n", counts.join(", ")));
+        print(&format!("\n{}\n", counts.join(", ")));
     }
     if let Some(warning) = repeated_name_warning(&submissions, args.names) {
-        out.error(&warning);
+        print_error(&warning);
     }
     Ok(u8::from(count(GradeResult::Pass) < grades.len()))
 }
@@ -58,7 +58,7 @@ fn path_text(path: &Path) -> String {
     printable(&path.to_string_lossy())
 }
 
-fn find_files(args: &GradeArgs, out: &mut ConsoleOutput) -> CliResult<Vec<PathBuf>> {
+fn find_files(args: &GradeArgs) -> CliResult<Vec<PathBuf>> {
     let mut files = SubmissionFiles::default();
     for path in &args.submissions {
         if path.symlink_metadata().is_err_and(|error| error.kind() == std::io::ErrorKind::NotFound) {
@@ -68,7 +68,10 @@ fn find_files(args: &GradeArgs, out: &mut ConsoleOutput) -> CliResult<Vec<PathBu
     }
     files.remove(Path::new(&args.challenge));
     for path in &files.skipped {
-        out.error(&format!("warning: `{}` is not graded: it does not end in .yaml or .yml", path_text(path)));
+        print_error(&format!(
+            "warning: `{}` is not graded: it does not end in .yaml or .yml",
+            path_text(path)
+        ));
     }
     if files.paths.is_empty() {
         return Err("error: there is no submission\nhelp: name YAML files, or folders that hold them".into());
@@ -114,7 +117,7 @@ fn repeated_name_warning(submissions: &[Submission], names: NameSource) -> Optio
     Some(format!("warning: `{first}` and `{second}` have the same student and seed\nhelp: {help}"))
 }
 
-fn print_seeds(challenge: &Challenge, args: &GradeArgs, out: &mut ConsoleOutput) -> u8 {
+fn print_seeds(challenge: &Challenge, args: &GradeArgs) -> u8 {
     let mut rows = vec![vec!["student".to_owned(), "seed".to_owned()]];
     let mut status = 0;
     for student in &args.seeds {
@@ -122,10 +125,10 @@ fn print_seeds(challenge: &Challenge, args: &GradeArgs, out: &mut ConsoleOutput)
         rows.push(vec![student.clone(), seed.0.to_string()]);
         if let Some(Verdict::Violated(evidence)) = challenge.check_solution(seed) {
             let why = evidence.first().map_or("", |evidence| &evidence.text);
-            out.error(&format!("warning: the goal with the seed of {}: {why}", printable(student)));
+            print_error(&format!("warning: the goal with the seed of {}: {why}", printable(student)));
             status = 1;
         }
     }
-    out.print(&format_rows(&rows, args.format));
+    print(&format_rows(&rows, args.format));
     status
 }

@@ -13,25 +13,25 @@ use super::{
     args::{HandoutArgs, HandoutFormatArg, PageArgs},
     given::{find_lesson, load},
     long_run::with_progress_message,
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, write_output},
 };
 
-pub(super) fn handout(args: &HandoutArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn handout(args: &HandoutArgs) -> CliResult {
     let name = find_lesson(&args.lesson)?;
-    let content = load_content(&name, args.seed, &args.page, out)?;
+    let content = load_content(&name, args.seed, &args.page)?;
     if let Some(page) = &args.playable {
         let text = playable(page, &content.reference.link).map_err(|why| {
             let page = quoted(&page.to_string_lossy());
             format!("error: {page} {why}\nhelp: `assets/packages/make web` builds laggard.html")
         })?;
-        return out.write_output(&text, args.output.as_deref());
+        return write_output(&text, args.output.as_deref());
     }
     let text = match args.format {
         _ if args.answers => handout::answers(&content),
         HandoutFormatArg::Markdown => handout::handout(&content),
         HandoutFormatArg::Html => handout::page(&content),
     };
-    out.write_output(&text, args.output.as_deref())
+    write_output(&text, args.output.as_deref())
 }
 
 /// A copy of the web page that opens this link if its address has none.
@@ -45,13 +45,8 @@ fn playable(page: &Path, link: &RunLink) -> Result<String, String> {
 }
 
 /// Plays a preset.
-pub(super) fn load_content(
-    preset: &str,
-    seed: Option<u64>,
-    page: &PageArgs,
-    out: &mut ConsoleOutput,
-) -> CliResult<HandoutContent> {
-    let scenario = load(preset, out)?;
+pub(super) fn load_content(preset: &str, seed: Option<u64>, page: &PageArgs) -> CliResult<HandoutContent> {
+    let scenario = load(preset)?;
     let seed = seed.map_or(scenario.seed, Seed);
     let reference = PresetReference {
         preset: Some(preset.to_owned()).filter(|preset| preset != "-"),

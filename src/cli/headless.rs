@@ -14,7 +14,7 @@ use crate::{
 use super::{
     given::load,
     long_run::with_progress_message,
-    output::{ConsoleOutput, EXIT_REFUSED},
+    output::{EXIT_REFUSED, print, print_error},
     repeated_lines::{RunLine, background_pattern, fold_repetitions},
 };
 
@@ -22,10 +22,10 @@ use super::{
 const MAX_LOSSES: usize = 8;
 
 /// `laggard run PRESET`.
-pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, out: &mut ConsoleOutput) -> u8 {
-    out.print(&format!("{}  (seed {})\n", scenario.title, seed.0));
+pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
+    print(&format!("{}  (seed {})\n", scenario.title, seed.0));
     if let Some(caveat) = scenario.caveat {
-        out.print(&format!("{caveat}\n"));
+        print(&format!("{caveat}\n"));
     }
     let mut events = Vec::new();
     let report = with_progress_message(&scenario.title, scenario, || {
@@ -49,9 +49,9 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, out: &mut ConsoleOutput)
     // A stable sort: a prompt comes after the events of its moment, and before later ones.
     lines.sort_by_key(|line| line.at);
     for line in fold_repetitions(&lines) {
-        out.print(&format!("{line}\n"));
+        print(&format!("{line}\n"));
     }
-    print_summary(&report, out);
+    print_summary(&report);
     report.exit_code()
 }
 
@@ -65,12 +65,12 @@ fn prompt_text(prompt: &LessonPrompt) -> String {
     }
 }
 
-fn print_summary(report: &RunReport, out: &mut ConsoleOutput) {
+fn print_summary(report: &RunReport) {
     let tally = report.timeline.ledger().tally;
     let lost = report.timeline.ledger().lost_writes(report.timeline.simulation());
     let simulation = report.timeline.simulation();
     let agree = if simulation.converged() { "converged" } else { "DIVERGED" };
-    out.print(&format!(
+    print(&format!(
         "{agree} at {}: {} writes, {} reads ({} stale), {lost} lost writes, {} failed; {} messages, {} died\n",
         simulation.position().at,
         tally.writes,
@@ -81,22 +81,22 @@ fn print_summary(report: &RunReport, out: &mut ConsoleOutput) {
         tally.lost + tally.partition + tally.down,
     ));
     if let Some(end) = convergence_blocker(simulation).filter(|_| !simulation.converged()) {
-        out.print(&format!("  open     whether the replicas will agree, until {end}\n"));
+        print(&format!("  open     whether the replicas will agree, until {end}\n"));
     }
     if let Some(sides) = report.timeline.ledger().availability_by_side(simulation) {
         let (answered, all) = report.timeline.ledger().availability();
-        out.print(&format!("  answered {answered} of {all}; while partitioned: {sides}\n"));
+        print(&format!("  answered {answered} of {all}; while partitioned: {sides}\n"));
     }
     let losses = report.timeline.ledger().losses(simulation);
     for loss in losses.iter().take(MAX_LOSSES) {
-        out.print(&format!("  lost     {} ({}): {}\n", loss.value, loss.write, loss.why));
+        print(&format!("  lost     {} ({}): {}\n", loss.value, loss.write, loss.why));
     }
     for write in report.timeline.ledger().stranded_writes(simulation).iter().take(MAX_LOSSES) {
         let why = simulation.newest_primary().map(|newest| stranded_text(newest, &simulation.names()));
-        out.print(&format!("  stranded {} ({}): {}\n", write.value, write.id, why.unwrap_or_default()));
+        print(&format!("  stranded {} ({}): {}\n", write.value, write.id, why.unwrap_or_default()));
     }
     for finding in &report.findings {
-        out.print(&format!("{}\n", expectation_text(finding)));
+        print(&format!("{}\n", expectation_text(finding)));
     }
 }
 
@@ -122,10 +122,10 @@ pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
 }
 
 /// `laggard check PRESET…`: returns the worst exit status.
-pub(super) fn check(presets: &[String], seed: Option<Seed>, out: &mut ConsoleOutput) -> u8 {
+pub(super) fn check(presets: &[String], seed: Option<Seed>) -> u8 {
     let (mut worst, mut course) = (0, Vec::new());
     for preset in presets {
-        let Ok(scenario) = load(preset, out).inspect_err(|why| out.error(why)) else {
+        let Ok(scenario) = load(preset).inspect_err(|why| print_error(why)) else {
             worst = EXIT_REFUSED;
             continue;
         };
@@ -138,9 +138,9 @@ pub(super) fn check(presets: &[String], seed: Option<Seed>, out: &mut ConsoleOut
             1 => "FAILS",
             _ => "unknown",
         };
-        out.print(&format!("{word:<8} {preset}: {held} of {} hold\n", report.findings.len()));
+        print(&format!("{word:<8} {preset}: {held} of {} hold\n", report.findings.len()));
         for finding in report.findings.iter().filter(|finding| !finding.verdict.holds()) {
-            out.print(&format!("{}\n", expectation_text(finding)));
+            print(&format!("{}\n", expectation_text(finding)));
         }
         worst = worse_exit_code(worst, report.exit_code());
         if scenario.lesson.is_some() {
@@ -155,7 +155,7 @@ pub(super) fn check(presets: &[String], seed: Option<Seed>, out: &mut ConsoleOut
     for early in unintroduced_terms(&course) {
         let [used, introduced] = [early.used_in, early.introduced_in].map(|place| &course[place].title);
         let (name, sentence) = (early.term.name, &early.sentence);
-        out.print(&format!(
+        print(&format!(
             "FAILS    {used}: it speaks of \"{name}\" before {introduced} introduces that: {sentence}\n"
         ));
         worst = worse_exit_code(worst, 1);

@@ -22,21 +22,21 @@ use crate::{
     sim::{DropReason, EventKind, Fact, OperationOutcome},
 };
 
-use super::{long_run::with_progress_message, output::ConsoleOutput};
+use super::{long_run::with_progress_message, output::print};
 
-pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, out: &mut ConsoleOutput) -> u8 {
+pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
     let replicas: Vec<&str> = scenario.replicas.iter().map(|replica| &*replica.name).collect();
     let clients: Vec<&str> = scenario.clients.iter().map(|client| &*client.name).collect();
     let header = json!({
         "schema": "laggard-run/2", "laggard": env!("CARGO_PKG_VERSION"), "title": scenario.title, "seed": seed.0,
         "replicas": replicas, "clients": clients,
     });
-    out.print(&format!("{header}\n"));
+    print(&format!("{header}\n"));
     let print_fact = |timeline: &Timeline, fact: &Fact| {
         let mut line = fact_json(timeline, fact);
         line["step"] = fact.at.step.into();
         line["at_ns"] = fact.at.at.0.into();
-        out.print(&format!("{line}\n"));
+        print(&format!("{line}\n"));
     };
     let report = with_progress_message(&scenario.title, scenario, || lab::run(scenario, seed, print_fact));
     for finding in &report.findings {
@@ -47,12 +47,12 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, out: &mut ConsoleOutput)
             Verdict::Unknown(why) => why.clone().into(),
         };
         let line = json!({"finding": finding.what.to_string(), "line": finding.line, "verdict": verdict, "why": why});
-        out.print(&format!("{line}\n"));
+        print(&format!("{line}\n"));
     }
     for judged in verdicts(&report) {
-        out.print(&format!("{judged}\n"));
+        print(&format!("{judged}\n"));
     }
-    out.print(&format!("{}\n", totals(&report)));
+    print(&format!("{}\n", totals(&report)));
     report.exit_code()
 }
 

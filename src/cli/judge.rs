@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::{
     args::JudgeArgs,
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, print},
     threads::thread_count,
 };
 use crate::{
@@ -23,7 +23,7 @@ use crate::{
 };
 use judge_report::JudgeReport;
 
-pub(super) fn judge(args: &JudgeArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn judge(args: &JudgeArgs) -> CliResult {
     if args.screen && args.consistency == ConsistencyCheck::Sequential {
         return Err("error: the screen shows key by key what is linearizable, and sequential consistency is judged of all keys \
              together\nhelp: leave out --screen, and the verdict is printed".into());
@@ -43,7 +43,7 @@ pub(super) fn judge(args: &JudgeArgs, out: &mut ConsoleOutput) -> CliResult {
     let threads = thread_count(None);
     if args.screen {
         let imported = ImportedHistory { name: name.to_owned(), format, skipped, history: Arc::new(history) };
-        return screen::run(imported, budget, threads, &args.appearance, out);
+        return screen::run(imported, budget, threads, &args.appearance);
     }
     let (history, judged) = match args.consistency {
         ConsistencyCheck::Linearizable => {
@@ -53,7 +53,7 @@ pub(super) fn judge(args: &JudgeArgs, out: &mut ConsoleOutput) -> CliResult {
         ConsistencyCheck::Sequential => judge_together(&history, budget, threads),
     };
     let report = JudgeReport { name, format, skipped, history: &history, verdict: &judged, budget };
-    out.print(&if args.json { report.json() } else { report.text() });
+    print(&if args.json { report.json() } else { report.text() });
     Ok(report.exit_code())
 }
 

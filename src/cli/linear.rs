@@ -12,31 +12,29 @@ use crate::{
 use super::{
     args::ScreenArgs,
     given::load,
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, flush, print},
     screen::DEFAULT_PRESET,
 };
 
-pub(super) fn run(args: &ScreenArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
     if preset == "-" {
         return Err(
             "error: with --linear standard input has the commands\nhelp: name the preset or its file".into(),
         );
     }
-    let scenario = load(preset, out)?;
+    let scenario = load(preset)?;
     let seed = args.seed.map_or(scenario.seed, Seed);
     let mut linear = Repl::new(scenario, seed);
     if let Some(warning) = args.presentation.version_warning() {
-        out.print(&format!("{warning}\n"));
+        print(&format!("{warning}\n"));
     }
-    out.print(&linear.greeting());
-    out.flush();
+    print(&linear.greeting());
+    flush();
     let on_line = move |line: &[u8]| {
-        let out = &mut ConsoleOutput::default();
-        let next = linear.execute(&String::from_utf8_lossy(line), &mut |sentence| {
-            out.print(sentence);
-            out.print("\n");
-        });
+        let next =
+            linear.execute(&String::from_utf8_lossy(line), &mut |sentence| print(&format!("{sentence}\n")));
+        flush();
         if next == ReplControl::Quit { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     };
     for_each_line(on_line).map_err(|error| format!("error: standard input cannot be read: {error}"))?;

@@ -14,7 +14,7 @@ use crate::{
 use super::{
     args::{Args, CliCommand, PageArgs, PresentationArgs},
     given::{is_journal, load},
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, print, print_error},
 };
 
 /// The page in one file, as `assets/packages/make web` names it.
@@ -22,21 +22,16 @@ const PAGE_FILE: &str = "laggard.html";
 
 const ESCAPED_IN_PATH: &AsciiSet = &CONTROLS.add(b' ').add(b'#').add(b'%').add(b'?');
 
-pub(super) fn print_link(
-    preset: &str,
-    seed: Option<Seed>,
-    page: &PageArgs,
-    out: &mut ConsoleOutput,
-) -> CliResult {
+pub(super) fn print_link(preset: &str, seed: Option<Seed>, page: &PageArgs) -> CliResult {
     if is_journal(preset) {
         return Err("error: a link cannot carry a journal\nhelp: open it on the screen; there Y copies a link to a moment".into());
     }
-    let scenario = load(preset, out)?;
+    let scenario = load(preset)?;
     let (address, link) =
         (page.local_address(), RunLink::to_preset(&scenario, seed.unwrap_or(scenario.seed)));
-    out.print(&format!("{address}{link}\n"));
+    print(&format!("{address}{link}\n"));
     if address == PAGE_FILE {
-        out.error(&format!(
+        print_error(&format!(
             "note: `assets/packages/make web` builds {PAGE_FILE}; --page URL names a page on the web"
         ));
     }

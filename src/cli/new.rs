@@ -8,14 +8,14 @@ use crate::{
     terminal::shell::shell_quote,
 };
 
-use super::output::{CliResult, ConsoleOutput, file_error};
+use super::output::{CliResult, file_error, print, write_output};
 
 /// A short but complete lesson. Its comments say where to change it.
 const LESSON: &str = include_str!("../../assets/first-lesson.yaml");
 /// The lesson's own name for its file.
 const NAME: &str = "my-lesson.yaml";
 
-pub(super) fn new(name: Option<&str>, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn new(name: Option<&str>) -> CliResult {
     let name = name.unwrap_or(NAME);
     let is_yaml = Path::new(name).extension().is_some_and(|ending| ending == "yaml" || ending == "yml");
     let name = if is_yaml { name.to_owned() } else { format!("{name}.yaml") };
@@ -29,6 +29,6 @@ pub(super) fn new(name: Option<&str>, out: &mut ConsoleOutput) -> CliResult {
         )
     })?;
     let typed = shell_quote(&name);
-    out.print(&format!("{name} is a whole lesson: watch it, then make it yours\n"));
-    out.write_output(&format!("  laggard {typed}\n  laggard check {typed}\n"), None)
+    print(&format!("{name} is a whole lesson: watch it, then make it yours\n"));
+    write_output(&format!("  laggard {typed}\n  laggard check {typed}\n"), None)
 }

@@ -9,15 +9,15 @@ use crate::{
 
 use super::{
     args::AppearanceArgs,
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, write_output},
     screen::{resolve_appearance, run_screen},
 };
 
-pub(super) fn notes(look: &AppearanceArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn notes(look: &AppearanceArgs) -> CliResult {
     if !io::stdout().is_terminal() {
         let page = NotesPage::current();
         let page = page.ok_or("error: no lesson was ever opened here\n`laggard lesson` begins the course")?;
-        return out.write_output(&page.text(), None);
+        return write_output(&page.text(), None);
     }
     let appearance = resolve_appearance(look)?;
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;

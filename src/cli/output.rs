@@ -1,8 +1,12 @@
 //! Standard output and error. A reader that went away (`laggard run … | head`) ends the program quietly.
 
 use std::{
-    io::{self, BufWriter, IsTerminal as _, Write},
+    io::{self, BufWriter, IsTerminal as _, Stdout, Write},
     path::Path,
+    sync::{
+        LazyLock, Mutex, PoisonError,
+        atomic::{AtomicU8, Ordering},
+    },
 };
 
 use crate::{
@@ -16,77 +20,66 @@ pub(super) const EXIT_REFUSED: u8 = 2;
 /// The exit status, or the message with which the program refuses its input.
 pub(super) type CliResult<T = u8> = Result<T, String>;
 
+static STDOUT: LazyLock<Mutex<BufWriter<Stdout>>> =
+    LazyLock::new(|| Mutex::new(BufWriter::with_capacity(1 << 16, io::stdout())));
+static FAILED_WRITE_STATUS: AtomicU8 = AtomicU8::new(EXIT_REFUSED);
+
+/// Writes what is left of the output when it ends, also after a panic.
 #[derive(Debug)]
-pub(super) struct ConsoleOutput {
-    out: BufWriter<io::Stdout>,
-    /// The exit status if standard output cannot be written.
-    pub(super) failed_write_status: u8,
-}
+pub(super) struct OutputGuard;
 
-impl Default for ConsoleOutput {
-    fn default() -> Self {
-        Self { out: BufWriter::with_capacity(1 << 16, io::stdout()), failed_write_status: EXIT_REFUSED }
-    }
-}
-
-impl ConsoleOutput {
-    pub(super) fn print(&mut self, text: &str) {
-        self.print_bytes(text.as_bytes());
-    }
-
-    pub(super) fn print_bytes(&mut self, bytes: &[u8]) {
-        exit_on_error(&self.out.write_all(bytes), self.failed_write_status);
-    }
-
-    /// Writes the result of a command to the file, or to standard output without one.
-    pub(super) fn write_output(&mut self, text: &str, file: Option<&Path>) -> CliResult {
-        match file {
-            Some(path) => {
-                write_whole_file(path, text, WriteMode::Replace).map_err(|why| file_error(path, &why))?;
-            }
-            None => self.print(text),
-        }
-        Ok(0)
-    }
-
-    pub(super) fn flush(&mut self) {
-        exit_on_error(&self.out.flush(), self.failed_write_status);
-    }
-
-    /// Prints to standard error, after everything that was printed before.
-    pub(super) fn error(&mut self, text: &str) {
-        self.flush();
-        let newline = if text.ends_with('\n') { "" } else { "\n" };
-        let _ = write!(io::stderr(), "{text}{newline}");
-    }
-
-    /// As [`Self::error`]; returns the exit status.
-    pub(super) fn refuse(&mut self, text: &str) -> u8 {
-        self.error(text);
-        EXIT_REFUSED
-    }
-}
-
-impl Drop for ConsoleOutput {
+impl Drop for OutputGuard {
     fn drop(&mut self) {
-        self.flush();
+        flush();
     }
 }
 
-/// Ends the program: results that nobody can read are useless. A closed pipe is no error.
-fn exit_on_error(written: &io::Result<()>, status: u8) {
-    if let Err(error) = written {
+/// Chooses the exit status for the case that standard output cannot be written.
+pub(super) fn set_failed_write_status(status: u8) {
+    FAILED_WRITE_STATUS.store(status, Ordering::Relaxed);
+}
+
+/// The text waits in a buffer until [`flush`], an error or the end of the program.
+pub(super) fn print(text: &str) {
+    write_or_exit(|out| out.write_all(text.as_bytes()));
+}
+
+pub(super) fn flush() {
+    write_or_exit(Write::flush);
+}
+
+/// Ends the program after an error: results that nobody can read are useless. A closed pipe is no error.
+fn write_or_exit(write: impl FnOnce(&mut BufWriter<Stdout>) -> io::Result<()>) {
+    if let Err(error) = write(&mut STDOUT.lock().unwrap_or_else(PoisonError::into_inner)) {
         if error.kind() == io::ErrorKind::BrokenPipe {
             std::process::exit(0);
         }
         let _ = writeln!(io::stderr(), "error: standard output could not be written: {error}");
-        std::process::exit(i32::from(status));
+        std::process::exit(FAILED_WRITE_STATUS.load(Ordering::Relaxed).into());
     }
+}
+
+/// Writes the result of a command to the file, or to standard output without one.
+pub(super) fn write_output(text: &str, file: Option<&Path>) -> CliResult {
+    match file {
+        Some(path) => {
+            write_whole_file(path, text, WriteMode::Replace).map_err(|why| file_error(path, &why))?;
+        }
+        None => print(text),
+    }
+    Ok(0)
+}
+
+/// Prints to standard error, after everything that was printed before.
+pub(super) fn print_error(text: &str) {
+    flush();
+    let newline = if text.ends_with('\n') { "" } else { "\n" };
+    let _ = write!(io::stderr(), "{text}{newline}");
 }
 
 /// Reports an error after the start; returns the exit status.
 pub(super) fn failure(error: &io::Error) -> u8 {
-    ConsoleOutput::default().error(&format!("laggard: {error}"));
+    print_error(&format!("laggard: {error}"));
     1
 }
 

@@ -4,7 +4,7 @@ use std::{net::SocketAddr, sync::Arc};
 
 use super::{
     given::{is_name, load},
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, flush, print, write_output},
     play_args::PlayArgs,
     screen::{resolve_appearance, run_screen},
     serve::{PLACEHOLDER_OPTIONS, spawn_server},
@@ -22,9 +22,9 @@ use crate::{
     tui::game::{self, GameClass, GameScreen, ProgressFile},
 };
 
-pub(super) fn play(args: &PlayArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn play(args: &PlayArgs) -> CliResult {
     let mut levels: Vec<NamedLevel> =
-        args.levels.iter().map(|it| find_level(it, out)).collect::<CliResult<_>>()?;
+        args.levels.iter().map(|it| find_level(it)).collect::<CliResult<_>>()?;
     let mut first = (!levels.is_empty()).then_some(0);
     // One built-in level is a start within the game; several are a game of their own.
     let builtin = builtin_level_names().position(|name| matches!(&levels[..], [one] if one.name == name));
@@ -33,15 +33,15 @@ pub(super) fn play(args: &PlayArgs, out: &mut ConsoleOutput) -> CliResult {
     }
     if args.solve {
         let texts: Vec<String> = levels.iter().filter_map(|level| solution_text(&level.scenario)).collect();
-        return out.write_output(&texts.join("\n"), None);
+        return write_output(&texts.join("\n"), None);
     }
     let (file, progress) = ProgressFile::of_user();
     let mut session = GameSession::new(levels, progress);
     session.choose(first.map_or(GameChoice::Levels, GameChoice::Level));
-    if args.linear { play_by_lines(session, file, out) } else { open_screen(session, file, args, out) }
+    if args.linear { play_by_lines(session, file) } else { open_screen(session, file, args) }
 }
 
-fn find_level(argument: &str, out: &mut ConsoleOutput) -> CliResult<NamedLevel> {
+fn find_level(argument: &str) -> CliResult<NamedLevel> {
     let numbered =
         argument.parse::<usize>().ok().and_then(|number| builtin_level_names().nth(number.checked_sub(1)?));
     if let Some(level) = builtin_level(numbered.unwrap_or(argument)) {
@@ -58,7 +58,7 @@ fn find_level(argument: &str, out: &mut ConsoleOutput) -> CliResult<NamedLevel> 
         let help = near.map_or_else(list, |near| format!("did you mean {}?", quoted(near)));
         return Err(format!("error: there is no level {}\nhelp: {help}", quoted(argument)));
     }
-    let scenario = load(argument, out)?;
+    let scenario = load(argument)?;
     if scenario.level.is_none() {
         let help = if scenario.allowed_actions.is_some() {
             "it is a challenge: open it without `play`, and save your answer with s"
@@ -70,26 +70,24 @@ fn find_level(argument: &str, out: &mut ConsoleOutput) -> CliResult<NamedLevel> 
     Ok(NamedLevel { name: format!("file: {}", scenario.title), scenario })
 }
 
-fn play_by_lines(mut session: GameSession, mut file: ProgressFile, out: &mut ConsoleOutput) -> CliResult {
-    out.print(&game::page_text(&session.page(), 0));
-    out.flush();
+fn play_by_lines(mut session: GameSession, mut file: ProgressFile) -> CliResult {
+    print(&game::page_text(&session.page(), 0));
+    flush();
     let on_line = move |line: &[u8]| {
         let answer = game::on_line(&mut session, &mut file, &String::from_utf8_lossy(line));
-        answer.map_continue(|text| ConsoleOutput::default().print(&text))
+        answer.map_continue(|text| {
+            print(&text);
+            flush();
+        })
     };
     for_each_line(on_line).map_err(|error| format!("error: standard input cannot be read: {error}"))?;
     Ok(0)
 }
 
-fn open_screen(
-    session: GameSession,
-    file: ProgressFile,
-    args: &PlayArgs,
-    out: &mut ConsoleOutput,
-) -> CliResult {
+fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> CliResult {
     let appearance = resolve_appearance(&args.appearance)?;
     let class = args.class.map(|address| open_class(address, args.code.as_deref())).transpose()?;
-    out.flush();
+    flush();
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| match error {
         EnterError::NoTerminal => {
             "laggard: there is no terminal to draw on; `laggard play --linear` needs none".into()

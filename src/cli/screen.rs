@@ -27,7 +27,7 @@ use super::{
     args::{AppearanceArgs, ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
     config,
     given::{expand_lesson_lists, find_lesson, load},
-    output::{CliResult, ConsoleOutput, failure},
+    output::{CliResult, failure, flush, print},
     serve::spawn_server,
     watch,
 };
@@ -35,11 +35,11 @@ use super::{
 /// The preset that opens if the command names none.
 pub(super) const DEFAULT_PRESET: &str = "favorite-color";
 
-pub(super) fn run(args: &ScreenArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
     let course = lesson_names().collect();
     let options = LaunchOptions { preset, seed: args.seed.map(Seed), course, bookmark: None };
-    open_screen(options, &args.presentation, out)
+    open_screen(options, &args.presentation)
 }
 
 /// The first preset of a screen, and the course around it.
@@ -53,24 +53,20 @@ struct LaunchOptions<'a> {
 }
 
 /// `laggard lesson`: opens these lessons; without any, continues where the user left the course.
-pub(super) fn run_lessons(
-    wanted: &[String],
-    presentation: &PresentationArgs,
-    out: &mut ConsoleOutput,
-) -> CliResult {
+pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) -> CliResult {
     let all: Vec<String> = lesson_names().collect();
     let bookmark = Bookmark::read(|name| std::env::var_os(name)).filter(|_| wanted.is_empty());
     if let Some(left) = bookmark.and_then(Bookmark::resume_point) {
         let (preset, course) = (DEFAULT_PRESET, left.course.clone());
         let options = LaunchOptions { preset, seed: None, course, bookmark: Some(left) };
-        return open_screen(options, presentation, out);
+        return open_screen(options, presentation);
     }
     let mut course = Vec::new();
     for lesson in expand_lesson_lists(wanted) {
         let name = find_lesson(&lesson)?;
         // An error in the last lesson appears now, not in front of the class.
         if name != "-" {
-            load(&name, out)?;
+            load(&name)?;
         }
         course.push(name);
     }
@@ -83,21 +79,21 @@ pub(super) fn run_lessons(
     let first = course.first().unwrap_or(&all[0]).clone();
     // One lesson is a start within the course; several are a course of their own.
     let course = if course.len() > 1 { course } else { all };
-    open_screen(LaunchOptions { preset: &first, seed: None, course, bookmark: None }, presentation, out)
+    open_screen(LaunchOptions { preset: &first, seed: None, course, bookmark: None }, presentation)
 }
 
-fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut ConsoleOutput) -> CliResult {
+fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult {
     let LaunchOptions { preset, seed, course, bookmark } = options;
     let appearance = resolve_appearance(&args.appearance)?;
     // Reads a preset on standard input before the screen takes the terminal.
-    let scenario = load(preset, out)?;
+    let scenario = load(preset)?;
     let watcher = args.watch.then(|| watch::watcher(preset, &course, seed)).transpose()?;
     let seed = seed.unwrap_or(scenario.seed);
     let listen = |address| serve::listen(address, args.code.as_deref(), &args.host);
     let served = args.serve.map(listen).transpose()?.map(|(listener, served)| (listener, Arc::new(served)));
     if let Some((_, served)) = served.as_ref().filter(|(_, served)| served.codes.is_some()) {
-        out.print(&format!("{}\n", super::admin_code::startup_text(served)));
-        out.flush();
+        print(&format!("{}\n", super::admin_code::startup_text(served)));
+        flush();
     }
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
     let modes = UiOptions {

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     args::ServeArgs,
     given::load,
-    output::{CliResult, ConsoleOutput, failure},
+    output::{CliResult, failure, flush, print, print_error},
 };
 use crate::{
     base::Seed,
@@ -46,10 +46,10 @@ pub(super) type OpenPort = (TcpListener, Arc<ServerInfo>);
 /// A session to continue, and its journal.
 type ResumedSession = (Arc<SavedRun>, JournalFile);
 
-pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn serve(args: &ServeArgs) -> CliResult {
     crate::system::survive_file_size_limit();
     let folder = JournalFolder::of_user(|name| std::env::var_os(name));
-    let (scenario, resumed) = find_run(args, folder.as_ref(), out)?;
+    let (scenario, resumed) = find_run(args, folder.as_ref())?;
     let earlier: Option<ServerState> = resumed.as_ref().and_then(|(run, _)| run.state(StatePart::Server));
     let address = args.address.or(earlier.as_ref().map(|earlier| earlier.address));
     let address = address.map_or_else(|| serve::parse_address(""), Ok)?;
@@ -68,10 +68,10 @@ pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> CliResult {
         let start = LaboratoryOptions { seed, first_stale_read, clock };
         let handle = spawn_cluster(Arc::clone(&scenario), start, journal, &port)?;
         if let Some(session) = resumed {
-            resume(&handle, session, &server, out).await;
+            resume(&handle, session, &server).await;
         }
-        out.print(&format!("{}: {}\n", scenario.title, super::admin_code::startup_text(&server)));
-        out.flush();
+        print(&format!("{}: {}\n", scenario.title, super::admin_code::startup_text(&server)));
+        flush();
         tokio::spawn(print_journal_failures(handle.clone()));
         serve::run(port, handle, class).await
     };
@@ -82,15 +82,14 @@ pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> CliResult {
 fn find_run(
     args: &ServeArgs,
     folder: Option<&JournalFolder>,
-    out: &mut ConsoleOutput,
 ) -> CliResult<(Arc<Scenario>, Option<ResumedSession>)> {
-    let named = args.preset.as_ref().map(|preset| load(preset, out)).transpose()?;
+    let named = args.preset.as_ref().map(|preset| load(preset)).transpose()?;
     let text = named.as_ref().map(|scenario| &*scenario.text);
     let Some(session) = folder.filter(|_| args.resume).and_then(|folder| folder.last_session(text)) else {
         let named =
             named.ok_or("error: there is no session to resume\nhelp: begin one: laggard serve PRESET")?;
         if args.resume {
-            out.error("note: this preset has no session to resume, so a new one begins");
+            print_error("note: this preset has no session to resume, so a new one begins");
         }
         return Ok((named, None));
     };
@@ -102,13 +101,8 @@ fn find_run(
 }
 
 /// Returns when the session is back. Requests wait at the port meanwhile.
-async fn resume(
-    handle: &ActorHandle,
-    (run, file): ResumedSession,
-    server: &ServerInfo,
-    out: &mut ConsoleOutput,
-) {
-    run.damage_warning().into_iter().for_each(|warning| out.error(&format!("warning: {warning}")));
+async fn resume(handle: &ActorHandle, (run, file): ResumedSession, server: &ServerInfo) {
+    run.damage_warning().into_iter().for_each(|warning| print_error(&format!("warning: {warning}")));
     handle.resume(Arc::clone(&run), file);
     let mut snapshots = handle.snapshots.clone();
     let back =
@@ -117,7 +111,7 @@ async fn resume(
     if let Some(why) = message
         && why.is_error()
     {
-        out.error(&format!("warning: {why}"));
+        print_error(&format!("warning: {why}"));
     }
     if server.clock == ClockMode::WallClock {
         drop(handle.requests.send(LaboratoryRequest::Play));
@@ -129,7 +123,7 @@ async fn print_journal_failures(mut handle: ActorHandle) {
     while handle.snapshots.changed().await.is_ok() {
         let failure = handle.snapshots.borrow().journal_failure.clone();
         if let Some(failure) = failure.filter(|failure| !printed.contains(failure)) {
-            ConsoleOutput::default().error(&format!("warning: {failure}"));
+            print_error(&format!("warning: {failure}"));
             printed.push(failure);
         }
     }

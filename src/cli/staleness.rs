@@ -13,7 +13,7 @@ use crate::{
 
 use super::{
     given::{apply_changes, load},
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, write_output},
     staleness_args::StalenessArgs,
     staleness_report::{QuorumRow, StalenessReport},
     staleness_trials::TrialPlan,
@@ -27,7 +27,7 @@ const PRESET_RUN_BUDGET: u32 = 50_000;
 const MAX_DEFAULT_RUNS: u32 = 10_000;
 const MAX_WAITS: usize = 100;
 
-pub(super) fn staleness(args: &StalenessArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn staleness(args: &StalenessArgs) -> CliResult {
     if args.after.len() > MAX_WAITS {
         return Err(format!("error: --after takes at most {MAX_WAITS} times"));
     }
@@ -37,7 +37,7 @@ pub(super) fn staleness(args: &StalenessArgs, out: &mut ConsoleOutput) -> CliRes
         threads: thread_count(args.threads).get(),
     };
     let report = match (&args.preset, &args.file) {
-        (Some(preset), _) => from_preset(&apply_changes(load(preset, out)?, &args.set)?, args, plan)?,
+        (Some(preset), _) => from_preset(&apply_changes(load(preset)?, &args.set)?, args, plan)?,
         (_, Some(file)) => from_file(file, args, plan)?,
         _ => {
             let fit = PUBLISHED_FITS.iter().find(|fit| Some(fit.name) == args.fit.as_deref());
@@ -46,7 +46,7 @@ pub(super) fn staleness(args: &StalenessArgs, out: &mut ConsoleOutput) -> CliRes
             StalenessReport { sources: vec![format!("{}: {}", fit.name, fit.about)], ..report }
         }
     };
-    out.write_output(&if args.json { format!("{}\n", report.to_json()) } else { report.to_text() }, None)
+    write_output(&if args.json { format!("{}\n", report.to_json()) } else { report.to_text() }, None)
 }
 
 /// The pairs of R and W in the table: all up to N = 4, and beyond that those of 1, 2, a majority and N.

@@ -15,7 +15,7 @@ use super::{
     figure_tables::{NamedRow, heading_text, output_width, paragraph, runs_text, table_text},
     given::{apply_changes, load},
     headless::expectation_text,
-    output::{CliResult, ConsoleOutput, file_error},
+    output::{CliResult, file_error, flush, print, print_error, set_failed_write_status},
     progress::ProgressLine,
     sweep_args::{MergeArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
     threads::thread_count,
@@ -45,11 +45,7 @@ struct SweepPrinter {
 }
 
 impl SweepPrinter {
-    fn new(
-        args: SweepOutputArgs,
-        variants: impl Iterator<Item = VariantSettings>,
-        out: &mut ConsoleOutput,
-    ) -> Self {
+    fn new(args: SweepOutputArgs, variants: impl Iterator<Item = VariantSettings>) -> Self {
         let variants: Vec<_> = variants.map(|settings| (settings, PooledFigures::default())).collect();
         let row_format = match args.format {
             Some(SweepFormatArg::Csv) => Some(RowFormat::Csv),
@@ -57,23 +53,23 @@ impl SweepPrinter {
             Some(SweepFormatArg::Table | SweepFormatArg::Svg) | None => None,
         };
         if let Some(format) = row_format {
-            out.print(&format.header(&variants[0].0));
+            print(&format.header(&variants[0].0));
         }
         Self { args, row_format, variants, line: String::new() }
     }
 
-    fn add(&mut self, row: &SweepRow, out: &mut ConsoleOutput) {
+    fn add(&mut self, row: &SweepRow) {
         let (settings, pooled) = &mut self.variants[row.variant];
         if let Some(format) = self.row_format {
             self.line.clear();
             format.write(&mut self.line, row, settings);
-            out.print(&self.line);
+            print(&self.line);
         } else {
             pooled.add(row.seed, &row.figures);
         }
     }
 
-    fn finish(self, seeds: SeedRange, out: &mut ConsoleOutput) {
+    fn finish(self, seeds: SeedRange) {
         if self.row_format.is_some() {
             return;
         }
@@ -88,12 +84,12 @@ impl SweepPrinter {
         let (plot, runs) = (BarPlot::new(&rows, self.args.plot), runs_text(runs, rows.len(), seeds));
         if self.args.format == Some(SweepFormatArg::Svg) {
             let subject = if paths.is_empty() { runs } else { format!("by {}; {runs}", paths.join(", ")) };
-            return out.print(&plot.svg(&subject));
+            return print(&plot.svg(&subject));
         }
         let named = rows.iter().map(|(name, figures)| NamedRow { group: None, name: name.clone(), figures });
-        out.print(&format!("{runs}\n\n{}", table_text(&paths.join(", "), &named.collect::<Vec<_>>())));
+        print(&format!("{runs}\n\n{}", table_text(&paths.join(", "), &named.collect::<Vec<_>>())));
         if rows.len() > 1 || self.args.plot.is_some() {
-            out.print(&format!("\n{}", plot.text(output_width())));
+            print(&format!("\n{}", plot.text(output_width())));
         }
     }
 }
@@ -109,18 +105,11 @@ pub(super) fn play_all(plan: &SweepPlan, threads: Option<u16>, mut consume: impl
 }
 
 /// Plays all runs of a plan, and prints each as a whole line at once. The rows themselves show the progress on a terminal.
-fn print_rows(
-    plan: &SweepPlan,
-    threads: Option<u16>,
-    out: &mut ConsoleOutput,
-    mut print: impl FnMut(&SweepRow, &mut ConsoleOutput),
-) {
+fn print_rows(plan: &SweepPlan, threads: Option<u16>, mut print_row: impl FnMut(&SweepRow)) {
     let mut progress = (!io::stdout().is_terminal()).then(|| ProgressLine::new(0, plan.runs()));
     let Ok(()) = plan.play::<Infallible>(0, thread_count(threads), |rows| {
-        for row in rows {
-            print(row, out);
-        }
-        out.flush();
+        rows.iter().for_each(&mut print_row);
+        flush();
         if let Some(progress) = &mut progress {
             progress.advance(rows.len());
         }
@@ -129,7 +118,7 @@ fn print_rows(
 }
 
 /// `laggard sweep`.
-pub(super) fn sweep(args: &SweepArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn sweep(args: &SweepArgs) -> CliResult {
     exit_on_termination();
     let mut output = args.output;
     let is_summary =
@@ -138,38 +127,35 @@ pub(super) fn sweep(args: &SweepArgs, out: &mut ConsoleOutput) -> CliResult {
         let rule = "a shard prints its runs, or nothing with --out";
         return Err(format!("error: {rule}\nhelp: give --format and --plot to `laggard merge`"));
     }
-    out.failed_write_status = EXIT_INCOMPLETE;
-    let scenario = apply_changes(load(&args.runs.preset, out)?, &args.runs.set)?;
+    set_failed_write_status(EXIT_INCOMPLETE);
+    let scenario = apply_changes(load(&args.runs.preset)?, &args.runs.set)?;
     let (seeds, shard) = (args.runs.seeds, args.shard.unwrap_or(ShardIndex::WHOLE));
     let plan = SweepPlan { variants: variants(&scenario, &args.over)?, seeds, shard };
     let caveats = dropped_settings(&scenario, &plan.variants);
     let is_table = args.shard.is_none() && matches!(output.format, None | Some(SweepFormatArg::Table));
     // A table that somebody saves must keep its caveats.
     if is_table {
-        out.print(&caveats);
+        print(&caveats);
     } else if !caveats.is_empty() {
-        out.error(&caveats);
+        print_error(&caveats);
     }
     if let Some(folder) = &args.out {
         let file = folder.join(ShardName::of(&plan).to_string());
-        if let Err(error) = write_shard(&plan, &file, args.runs.threads, out) {
-            out.error(&format!("{}\nhelp: the same command goes on where it was", file_error(&file, &error)));
+        if let Err(error) = write_shard(&plan, &file, args.runs.threads) {
+            let why = file_error(&file, &error);
+            print_error(&format!("{why}\nhelp: the same command goes on where it was"));
             return Ok(EXIT_INCOMPLETE);
         }
-        return if args.shard.is_some() {
-            Ok(0)
-        } else {
-            merge(&MergeArgs { paths: vec![file], output }, out)
-        };
+        return if args.shard.is_some() { Ok(0) } else { merge(&MergeArgs { paths: vec![file], output }) };
     }
     output.format = output.format.or(args.shard.map(|_| SweepFormatArg::Jsonl));
-    let mut printer = SweepPrinter::new(output, plan.variants.iter().map(|it| it.settings.clone()), out);
+    let mut printer = SweepPrinter::new(output, plan.variants.iter().map(|it| it.settings.clone()));
     if printer.row_format.is_some() {
-        print_rows(&plan, args.runs.threads, out, |row, out| printer.add(row, out));
+        print_rows(&plan, args.runs.threads, |row| printer.add(row));
     } else {
-        play_all(&plan, args.runs.threads, |row| printer.add(row, out));
+        play_all(&plan, args.runs.threads, |row| printer.add(row));
     }
-    printer.finish(seeds, out);
+    printer.finish(seeds);
     Ok(0)
 }
 
@@ -226,20 +212,15 @@ fn variants(scenario: &Arc<Scenario>, axes: &[SweepAxis]) -> CliResult<Vec<Sweep
     all.into_iter().map(variant).collect()
 }
 
-fn write_shard(
-    plan: &SweepPlan,
-    file: &Path,
-    threads: Option<u16>,
-    out: &mut ConsoleOutput,
-) -> io::Result<()> {
+fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Result<()> {
     survive_file_size_limit();
     let (name, runs) = (file.display(), group_digits(plan.runs()));
     let Some(mut writer) = ShardWriter::begin(plan, file)? else {
-        out.error(&format!("complete already: {name}"));
+        print_error(&format!("complete already: {name}"));
         return Ok(());
     };
     if writer.resumed > 0 {
-        out.error(&format!("goes on after {} of {runs} runs", group_digits(writer.resumed)));
+        print_error(&format!("goes on after {} of {runs} runs", group_digits(writer.resumed)));
     }
     let mut progress = ProgressLine::new(writer.resumed, plan.runs());
     plan.play(writer.resumed, thread_count(threads), |rows| {
@@ -248,23 +229,23 @@ fn write_shard(
     })?;
     drop(progress);
     writer.finish()?;
-    out.error(&format!("complete: {name}"));
+    print_error(&format!("complete: {name}"));
     Ok(())
 }
 
 /// `laggard merge`.
-pub(super) fn merge(args: &MergeArgs, out: &mut ConsoleOutput) -> CliResult {
-    out.failed_write_status = EXIT_INCOMPLETE;
+pub(super) fn merge(args: &MergeArgs) -> CliResult {
+    set_failed_write_status(EXIT_INCOMPLETE);
     let merged = ShardSet::find(&args.paths).and_then(|shards| {
         let (mut printer, seeds) =
-            (SweepPrinter::new(args.output, shards.variants.iter().cloned(), out), shards.seeds);
-        shards.read(|row| printer.add(row, out))?;
-        printer.finish(seeds, out);
+            (SweepPrinter::new(args.output, shards.variants.iter().cloned()), shards.seeds);
+        shards.read(|row| printer.add(row))?;
+        printer.finish(seeds);
         Ok(0)
     });
     match merged {
         Err(error @ (MergeError::Missing { .. } | MergeError::Empty)) => {
-            out.error(&format!("error: {error}"));
+            print_error(&format!("error: {error}"));
             Ok(EXIT_INCOMPLETE)
         }
         other => other.map_err(|error| format!("error: {error}")),
@@ -272,37 +253,32 @@ pub(super) fn merge(args: &MergeArgs, out: &mut ConsoleOutput) -> CliResult {
 }
 
 /// `laggard run --seeds`. The exit status is the worst of the runs.
-pub(super) fn run_seeds(
-    scenario: &Arc<Scenario>,
-    seeds: SeedRange,
-    args: &RunArgs,
-    out: &mut ConsoleOutput,
-) -> u8 {
+pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunArgs) -> u8 {
     let (settings, mut pooled) = (VariantSettings::default(), PooledFigures::default());
     let has_claims = !scenario.expect.is_empty() || scenario.script.iter().any(|step| step.claim.is_some());
     let variants = vec![SweepVariant { settings: settings.clone(), scenario: Arc::clone(scenario) }];
     let plan = SweepPlan { variants, seeds, shard: ShardIndex::WHOLE };
     if args.json {
-        print_rows(&plan, None, out, |row, out| {
+        print_rows(&plan, None, |row| {
             let mut line = String::new();
             RowFormat::JsonLines.write(&mut line, row, &settings);
-            out.print(&line);
+            print(&line);
             pooled.add(row.seed, &row.figures);
         });
     } else {
         play_all(&plan, None, |row| pooled.add(row.seed, &row.figures));
         let row = NamedRow { group: None, name: String::new(), figures: &pooled.estimates() };
-        out.print(&heading_text(scenario, &runs_text(pooled.runs(), 1, seeds)));
-        out.print(&format!("\n{}\n{}", table_text("", &[row]), findings_text(&pooled)));
+        print(&heading_text(scenario, &runs_text(pooled.runs(), 1, seeds)));
+        print(&format!("\n{}\n{}", table_text("", &[row]), findings_text(&pooled)));
         let open =
             [RunCount::FailedExpectations, RunCount::UnknownExpectations].map(|it| pooled.affected(it));
         if let Some(affected) = open[0].or(open[1]) {
             let findings = lab::run(scenario, affected.first, |_, _| ()).findings;
             for finding in findings.iter().filter(|finding| !finding.verdict.holds()) {
-                out.print(&format!("{}\n", expectation_text(finding)));
+                print(&format!("{}\n", expectation_text(finding)));
             }
         } else if has_claims {
-            out.print("All claims and expectations hold in every run.\n");
+            print("All claims and expectations hold in every run.\n");
         }
     }
     let codes = [(RunCount::FailedExpectations, 1), (RunCount::UnknownExpectations, 3)];

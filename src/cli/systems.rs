@@ -5,7 +5,7 @@ use std::{io::IsTerminal as _, iter};
 
 use serde_json::{Value, json};
 
-use super::output::{CliResult, ConsoleOutput};
+use super::output::{CliResult, write_output};
 use crate::scenario::{
     problem::{nearest, quoted},
     systems::{DefaultSource, PROFILES, SystemProfile, all_settings, find_profile},
@@ -17,7 +17,7 @@ const NO_SETTING: &str = "-";
 const UNDOCUMENTED: &str = "*";
 
 #[expect(clippy::fn_params_excessive_bools, reason = "as the command line has it")]
-pub(super) fn systems(name: Option<&str>, as_json: bool, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn systems(name: Option<&str>, as_json: bool) -> CliResult {
     let wanted: Vec<&SystemProfile> = match name {
         None => PROFILES.iter().collect(),
         Some(name) => vec![find_profile(name).ok_or_else(|| unknown_system(name))?],
@@ -30,7 +30,7 @@ pub(super) fn systems(name: Option<&str>, as_json: bool, out: &mut ConsoleOutput
         let table = side_by_side(&wanted);
         if widest(&table) <= terminal_width() { table } else { one_by_one(&wanted) }
     };
-    out.write_output(&text, None)
+    write_output(&text, None)
 }
 
 fn unknown_system(name: &str) -> String {

@@ -9,7 +9,7 @@ use super::{
     args::RunArgs,
     given::parse_time,
     long_run::with_progress_message,
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, print, write_output},
 };
 use crate::{
     action::Command,
@@ -31,13 +31,7 @@ use crate::{
     terminal::shell::set_options,
 };
 
-pub(super) fn why(
-    scenario: &Arc<Scenario>,
-    seed: Seed,
-    what: &str,
-    args: &RunArgs,
-    out: &mut ConsoleOutput,
-) -> CliResult {
+pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunArgs) -> CliResult {
     let at = args.at.as_deref().map(|at| parse_time(at, "--at")).transpose()?;
     let mut timeline =
         with_progress_message(&scenario.title, scenario, || lab::run(scenario, seed, |_, _| {})).timeline;
@@ -55,13 +49,13 @@ pub(super) fn why(
     let question = question.map_err(|problem| format!("error: --why {}: {problem}", quoted(what)))?;
     let (sentences, findings) = answer(&timeline, &question);
     if args.json {
-        return out.write_output(&format!("{}\n", to_json(what, &timeline, &findings, &sentences)), None);
+        return write_output(&format!("{}\n", to_json(what, &timeline, &findings, &sentences)), None);
     }
     for sentence in scenario.caveat.map(str::to_owned).into_iter().chain(sentences) {
-        out.print(&format!("{sentence}\n"));
+        print(&format!("{sentence}\n"));
     }
     for tried in findings.tried.iter().filter(|tried| matches!(tried.result, ChangeResult::Prevented(_))) {
-        out.print(&format!("  {}\n", set_options(&tried.change.set)));
+        print(&format!("  {}\n", set_options(&tried.change.set)));
     }
     Ok(0)
 }

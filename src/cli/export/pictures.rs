@@ -9,7 +9,7 @@ use crate::{
         args::{ExportArgs, ThemeArg},
         given::{export_error, load, parse_time},
         long_run::with_progress_message,
-        output::{CliResult, ConsoleOutput},
+        output::{CliResult, write_output},
     },
     export::find_key,
     lab::{self, RunReport},
@@ -49,12 +49,12 @@ struct PictureExport {
 
 impl PictureExport {
     /// Plays the preset as the arguments say.
-    fn of(args: &ExportArgs, out: &mut ConsoleOutput) -> CliResult<Self> {
+    fn of(args: &ExportArgs) -> CliResult<Self> {
         let time =
             |text: &Option<String>, flag| text.as_deref().map(|text| parse_time(text, flag)).transpose();
         let (from, at, options) =
             (time(&args.picture.from, "--from")?, time(&args.picture.at, "--at")?, render_options(args)?);
-        let scenario = load(&args.preset, out)?;
+        let scenario = load(&args.preset)?;
         let seed = args.seed.map_or(scenario.seed, Seed);
         let report = with_progress_message(&args.preset, &scenario, || lab::run(&scenario, seed, |_, _| {}));
         let named =
@@ -80,14 +80,14 @@ impl PictureExport {
     }
 }
 
-pub(super) fn export_svg(args: &ExportArgs, out: &mut ConsoleOutput) -> CliResult {
-    let export = PictureExport::of(args, out)?;
+pub(super) fn export_svg(args: &ExportArgs) -> CliResult {
+    let export = PictureExport::of(args)?;
     if !args.animate {
-        return out.write_output(&still_svg(&export), args.output.as_deref());
+        return write_output(&still_svg(&export), args.output.as_deref());
     }
     let mut pictures = FRAME_INTERVALS.iter().map(|ms| animated_svg(&export, SimDuration::millis(*ms)));
     if let Some(text) = pictures.find(|text| text.len() <= MAX_BYTES) {
-        return out.write_output(&text, args.output.as_deref());
+        return write_output(&text, args.output.as_deref());
     }
     Err(format!(
         "error: this part of the run takes more than {} kB in motion\nhelp: a shorter stretch (--from, --at), a smaller --size, or --format cast",
@@ -150,12 +150,8 @@ fn parse_size(text: &str) -> CliResult<Size> {
 
 /// Records the run for terminal players: ten frames a second of virtual time, with time to read each
 /// sentence. A frame without changes takes no line.
-pub(super) fn export_cast(
-    args: &ExportArgs,
-    version: AsciicastVersion,
-    out: &mut ConsoleOutput,
-) -> CliResult {
-    let export = PictureExport::of(args, out)?;
+pub(super) fn export_cast(args: &ExportArgs, version: AsciicastVersion) -> CliResult {
+    let export = PictureExport::of(args)?;
     let size = export.options.size;
     let mut screen = Screen::new(Vec::new(), size);
     let mut cast = AsciicastWriter::new(version);
@@ -175,5 +171,5 @@ pub(super) fn export_cast(
         }
     });
     text += &cast.end(length, size);
-    out.write_output(&text, args.output.as_deref())
+    write_output(&text, args.output.as_deref())
 }

@@ -7,7 +7,7 @@ use crate::{
     check::linear::{Budget, HistoryVerdict, OverallVerdict},
     cli::{
         args::AppearanceArgs,
-        output::{CliResult, ConsoleOutput},
+        output::{CliResult, print_error},
         screen,
         serve::{PLACEHOLDER_OPTIONS, runtime},
     },
@@ -29,7 +29,6 @@ pub(super) fn run(
     budget: Budget,
     threads: NonZeroUsize,
     look: &AppearanceArgs,
-    out: &mut ConsoleOutput,
 ) -> CliResult {
     let appearance = screen::resolve_appearance(look)?;
     // Sorts the operations before the screen takes the terminal.
@@ -60,7 +59,7 @@ pub(super) fn run(
     if ended != 0 {
         return Ok(ended);
     } else if verdict.is_none() {
-        out.error("left before every key was judged: the verdict is unknown");
+        print_error("left before every key was judged: the verdict is unknown");
     }
     Ok(verdict_exit_code(verdict.unwrap_or(OverallVerdict::Unknown)))
 }
