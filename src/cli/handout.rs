@@ -19,17 +19,14 @@ use super::{
 pub(super) fn handout(args: &HandoutArgs) -> CliResult {
     let name = find_lesson(&args.lesson)?;
     let content = load_content(&name, args.seed, &args.page)?;
-    if let Some(page) = &args.playable {
-        let text = playable(page, &content.reference.link).map_err(|why| {
+    let text = match (&args.playable, args.format) {
+        (Some(page), _) => playable(page, &content.reference.link).map_err(|why| {
             let page = quoted(&page.to_string_lossy());
             format!("error: {page} {why}\nhelp: `assets/packages/make web` builds laggard.html")
-        })?;
-        return write_output(&text, args.output.as_deref());
-    }
-    let text = match args.format {
+        })?,
         _ if args.answers => handout::answers(&content),
-        HandoutFormatArg::Markdown => handout::handout(&content),
-        HandoutFormatArg::Html => handout::page(&content),
+        (None, HandoutFormatArg::Markdown) => handout::handout(&content),
+        (None, HandoutFormatArg::Html) => handout::page(&content),
     };
     write_output(&text, args.output.as_deref())
 }
