@@ -1,4 +1,4 @@
-//! Prints tables of figures with the names of their rows.
+//! Prints tables of figures with the names of their rows, and plain tables.
 
 use std::{
     fmt::Write as _,
@@ -109,6 +109,22 @@ fn row_text(name: &str, figures: &str, width: Option<usize>) -> String {
         let gap = " ".repeat(width.saturating_sub(line.width()));
         let whole = format!("{line}{gap}{}", if index == beside { figures } else { "" });
         let _ = writeln!(text, "{}", whole.trim_end());
+    }
+    text
+}
+
+/// Aligns columns to the left. A cell wider than `max_width` pushes the rest of its row aside, and does not widen its column.
+pub(super) fn align_left(rows: &[Vec<String>], max_width: usize) -> String {
+    let width = |column: usize| rows.iter().map(|row| row[column].width()).max().unwrap_or(0).min(max_width);
+    let widths: Vec<usize> = (0..rows.first().map_or(0, Vec::len)).map(width).collect();
+    let mut text = String::new();
+    for row in rows {
+        for (cell, width) in row.iter().zip(&widths) {
+            text.push_str(cell);
+            text.push_str(&" ".repeat(width.saturating_sub(cell.width()) + 2));
+        }
+        text.truncate(text.trim_end().len());
+        text.push('\n');
     }
     text
 }

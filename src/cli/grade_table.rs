@@ -1,10 +1,10 @@
 //! Writes the rows of `laggard grade` as a table or as CSV. Students choose file names and texts, so no cell is trusted.
 
-use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
+use unicode_width::UnicodeWidthChar as _;
 
 use crate::{export::csv_field, terminal::paint::clip};
 
-use super::grade_args::GradeFormat;
+use super::{figure_tables::align_left, grade_args::GradeFormat};
 
 /// A longer cell pushes the rest of its row aside, and does not widen the column.
 const MAX_COLUMN_WIDTH: usize = 48;
@@ -16,7 +16,7 @@ pub(super) fn format_rows(rows: &[Vec<String>], format: GradeFormat) -> String {
     let rows: Vec<Vec<String>> =
         rows.iter().map(|row| row.iter().map(|cell| printable(cell)).collect()).collect();
     match format {
-        GradeFormat::Table => table(&rows),
+        GradeFormat::Table => align_left(&rows, MAX_COLUMN_WIDTH),
         GradeFormat::Csv => rows.iter().map(|row| csv_row(row)).collect(),
     }
 }
@@ -29,22 +29,6 @@ pub(super) fn printable(text: &str) -> String {
         if is_layout || c.width().is_none() { c.escape_default().to_string() } else { c.to_string() }
     };
     clip(&text.chars().map(escape).collect::<String>(), MAX_CELL_WIDTH, "...")
-}
-
-fn table(rows: &[Vec<String>]) -> String {
-    let width =
-        |column: usize| rows.iter().map(|row| row[column].width()).max().unwrap_or(0).min(MAX_COLUMN_WIDTH);
-    let widths: Vec<usize> = (0..rows.first().map_or(0, Vec::len)).map(width).collect();
-    let mut text = String::new();
-    for row in rows {
-        for (cell, width) in row.iter().zip(&widths) {
-            text.push_str(cell);
-            text.push_str(&" ".repeat(width.saturating_sub(cell.width()) + 2));
-        }
-        text.truncate(text.trim_end().len());
-        text.push('\n');
-    }
-    text
 }
 
 fn csv_row(row: &[String]) -> String {

@@ -6,6 +6,7 @@ use crate::{
     base::{Probability, SimDuration},
     check::{DurationHistogram, QuorumHistograms, QuorumSizes},
     latencies::{LatencyRange, Measurement},
+    scenario::units::group_digits,
 };
 
 use super::staleness_trials::ProbeCounts;
@@ -105,7 +106,7 @@ impl StalenessReport {
             "at once".into()
         };
         lines.push(String::new());
-        lines.push(format!("N = {}, {}; {} trials", self.replicas, self.levels, grouped(self.trials)));
+        lines.push(format!("N = {}, {}; {} trials", self.replicas, self.levels, group_digits(self.trials)));
         lines.push(format!("In the model, at least {} of reads are fresh {when}.", self.chance));
         lines.extend(
             (after.low < after.high).then(|| format!("The range of that time is {}.", after.range(duration))),
@@ -154,7 +155,7 @@ impl StalenessReport {
         let mut lines = align(&rows);
         let runs = self.simulated.iter().map(|it| it.fresh + it.stale + it.failed + it.too_long).max();
         lines.extend(runs.map(|runs| {
-            format!("{} runs; the simulation's share is of the reads that got an answer.", grouped(runs))
+            format!("{} runs; the simulation's share is of the reads that got an answer.", group_digits(runs))
         }));
         if self.simulated.iter().any(|counts| counts.too_long > 0) {
             lines.push("At some times the simulation gave up: it had too many events to play.".into());
@@ -277,10 +278,6 @@ fn percent(share: f64) -> String {
         ..0.9999 => format!("{:.2}%", share * 100.0),
         _ => ">99.99%".into(),
     }
-}
-
-fn grouped(count: u32) -> String {
-    if count < 1_000 { count.to_string() } else { format!("{},{:03}", grouped(count / 1_000), count % 1_000) }
 }
 
 /// Rounded to three digits.

@@ -5,7 +5,10 @@ use std::{io::IsTerminal as _, iter};
 
 use serde_json::{Value, json};
 
-use super::output::{CliResult, write_output};
+use super::{
+    figure_tables::align_left,
+    output::{CliResult, write_output},
+};
 use crate::scenario::{
     problem::{nearest, quoted},
     systems::{DefaultSource, PROFILES, SystemProfile, all_settings, find_profile},
@@ -68,37 +71,33 @@ fn cell(profile: &SystemProfile, path: &str) -> String {
 
 fn side_by_side(profiles: &[&SystemProfile]) -> String {
     let names = profiles.iter().map(|profile| profile.name.to_owned());
-    let mut rows: Vec<Vec<String>> = vec![iter::once(String::new()).chain(names).collect()];
-    for setting in all_settings() {
+    let heading = iter::once(String::new()).chain(names).collect();
+    let rows = all_settings().into_iter().map(|setting| {
         let cells = profiles.iter().map(|profile| cell(profile, &setting.path));
-        rows.push(iter::once(setting.short_path().to_owned()).chain(cells).collect());
-    }
-    align(&rows) + &legend()
+        iter::once(setting.short_path().to_owned()).chain(cells).collect()
+    });
+    align(iter::once(heading).chain(rows)) + &legend()
 }
 
 fn one_by_one(profiles: &[&SystemProfile]) -> String {
     let block = |profile: &&SystemProfile| {
-        let cells = profile.settings();
-        let rows: Vec<Vec<String>> = cells
-            .map(|setting| vec![setting.short_path().to_owned(), cell(profile, &setting.path)])
-            .collect();
-        format!("{} ({})\n{}\n", profile.name, profile.title, indented(&align(&rows)))
+        let rows = profile
+            .settings()
+            .map(|setting| vec![setting.short_path().to_owned(), cell(profile, &setting.path)]);
+        format!("{} ({})\n{}\n", profile.name, profile.title, indented(&align(rows)))
     };
     profiles.iter().map(block).collect::<String>() + &legend()
 }
 
 fn with_sources(profile: &SystemProfile) -> String {
-    let rows: Vec<Vec<String>> = profile
-        .settings()
-        .map(|setting| {
-            vec![setting.short_path().to_owned(), setting.value.to_owned(), setting.source.to_string()]
-        })
-        .collect();
+    let rows = profile.settings().map(|setting| {
+        vec![setting.short_path().to_owned(), setting.value.to_owned(), setting.source.to_string()]
+    });
     let presets = match &profile.presets[..] {
         [] => String::new(),
         presets => format!("\npresets: {}\n", presets.join(", ")),
     };
-    format!("{} ({})\n{}\n\n{}{presets}", profile.name, profile.title, profile.reference, align(&rows))
+    format!("{} ({})\n{}\n\n{}{presets}", profile.name, profile.title, profile.reference, align(rows))
 }
 
 fn legend() -> String {
@@ -108,20 +107,8 @@ fn legend() -> String {
     format!("\n{marked}\n`laggard systems NAME` says where each default is documented\n")
 }
 
-/// Aligns the columns, without spaces at the ends of lines.
-fn align(rows: &[Vec<String>]) -> String {
-    let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
-    let width =
-        |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.chars().count()).max();
-    let widths: Vec<usize> = (0..columns).map(|column| width(column).unwrap_or(0)).collect();
-    let mut text = String::new();
-    for row in rows {
-        let cells: Vec<String> =
-            row.iter().zip(&widths).map(|(cell, width)| format!("{cell:<width$}")).collect();
-        text.push_str(cells.join("  ").trim_end());
-        text.push('\n');
-    }
-    text
+fn align(rows: impl Iterator<Item = Vec<String>>) -> String {
+    align_left(&rows.collect::<Vec<_>>(), usize::MAX)
 }
 
 fn indented(text: &str) -> String {
@@ -129,19 +116,16 @@ fn indented(text: &str) -> String {
 }
 
 fn to_json(profile: &SystemProfile) -> Value {
-    let defaults: Vec<Value> = profile
-        .settings()
-        .map(|setting| {
-            let documented = matches!(setting.source, DefaultSource::Documented(_));
-            let source = setting.source.explanation();
-            json!({"setting": setting.path, "value": setting.value, "documented": documented, "source": source})
-        })
-        .collect();
+    let defaults = profile.settings().map(|setting| {
+        let documented = matches!(setting.source, DefaultSource::Documented(_));
+        let source = setting.source.explanation();
+        json!({"setting": setting.path, "value": setting.value, "documented": documented, "source": source})
+    });
     json!({
         "system": profile.name,
         "title": profile.title,
         "of": profile.reference,
         "presets": profile.presets,
-        "defaults": defaults,
+        "defaults": defaults.collect::<Value>(),
     })
 }
