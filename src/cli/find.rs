@@ -21,11 +21,12 @@ use crate::{
 use super::{
     find_args::{DEFAULT_RUNS, FindArgs},
     given::{apply_changes, load},
-    output::{CliResult, file_error, print, print_error, write_output},
+    output::{CliResult, exists_error, file_error, print, print_error, write_output},
     threads::thread_count,
 };
 
 const EXIT_NOT_FOUND: u8 = 1;
+const OTHER_NAME: &str = "remove it, or give -o another name";
 /// In characters, for each of the two parts of a file's name.
 const MAX_NAME_PART: usize = 40;
 
@@ -34,7 +35,7 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
     let faults = allowed_faults(&args.faults)?;
     let is_piped = args.output.as_deref() == Some(Path::new("-"));
     if let Some(path) = args.output.as_deref().filter(|path| !is_piped && path.exists()) {
-        return Err(exists_error(path));
+        return Err(exists_error(path, OTHER_NAME));
     }
     let preset = without_script(&*load(&args.preset)?).map_err(error)?;
     let preset = apply_changes(Arc::new(preset), &args.set)?;
@@ -154,7 +155,7 @@ fn save(text: &str, args: &FindArgs, goal: &str) -> CliResult<PathBuf> {
         match write_whole_file(&path, text, WriteMode::New) {
             Ok(()) => return Ok(path),
             Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(file_error(&path, &error)),
-            Err(_) if args.output.is_some() => return Err(exists_error(&path)),
+            Err(_) if args.output.is_some() => return Err(exists_error(&path, OTHER_NAME)),
             Err(_) => number += 1,
         }
     }
@@ -164,11 +165,4 @@ fn name_part(text: &str) -> String {
     let words: Vec<&str> =
         text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
     words.join("-").chars().take(MAX_NAME_PART).collect()
-}
-
-fn exists_error(path: &Path) -> String {
-    format!(
-        "error: there is a file {} already\nhelp: remove it, or give -o another name",
-        quoted(&path.to_string_lossy())
-    )
 }

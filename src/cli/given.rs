@@ -91,10 +91,12 @@ pub(super) fn find_lesson(lesson: &str) -> CliResult<String> {
     if !is_name(lesson) {
         return Ok(lesson.to_owned());
     }
-    let list = || format!("the lessons are 1 to {}: {}", all.len(), names().collect::<Vec<_>>().join(", "));
-    let help = nearest(lesson_name(lesson), names())
-        .map_or_else(list, |near| format!("did you mean {}?", quoted(near)));
-    Err(format!("error: there is no lesson {}\nhelp: {help}", quoted(lesson)))
+    Err(unknown_name_error(
+        "lesson",
+        lesson,
+        nearest(lesson_name(lesson), names()),
+        &names().collect::<Vec<_>>(),
+    ))
 }
 
 /// Applies `--set` to a preset.
@@ -123,6 +125,13 @@ pub(super) fn parse_time(text: &str, flag: &str) -> CliResult<SimTime> {
 pub(super) fn is_name(argument: &str) -> bool {
     let is_file = argument == "-" || argument.contains(['/', '.', '#']) || Path::new(argument).exists();
     !is_file && builtin_text(argument).is_none()
+}
+
+/// The error for a lesson or a level that does not exist. `near` is the name that may be meant.
+pub(super) fn unknown_name_error(kind: &str, wanted: &str, near: Option<&str>, all: &[&str]) -> String {
+    let list = || format!("the {kind}s are 1 to {}: {}", all.len(), all.join(", "));
+    let help = near.map_or_else(list, |near| format!("did you mean {}?", quoted(near)));
+    format!("error: there is no {kind} {}\nhelp: {help}", quoted(wanted))
 }
 
 /// Advice after an unknown word.

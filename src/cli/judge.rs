@@ -62,6 +62,9 @@ fn parse_initial(model: ObjectModel, text: &str) -> CliResult<InitialState> {
     if text == "any" {
         return Ok(InitialState::Any);
     }
+    let unfit = |rule, example| {
+        format!("error: {rule}, and --initial is {}\nhelp: write --initial {example}", quoted(text))
+    };
     Ok(InitialState::Known(match (model, histories::parse_value(text)) {
         (ObjectModel::Register | ObjectModel::CasRegister, value) => value,
         (ObjectModel::Kv, HistoryValue::Text(text)) => HistoryValue::Text(text),
@@ -71,18 +74,8 @@ fn parse_initial(model: ObjectModel, text: &str) -> CliResult<InitialState> {
             HistoryValue::set(members)
         }
         (ObjectModel::Set, HistoryValue::Nil) => HistoryValue::set(Vec::new()),
-        (ObjectModel::Set, _) => {
-            return Err(format!(
-                "error: a set starts as its members, and --initial is {}\nhelp: write --initial '#{{1 2}}'",
-                quoted(text)
-            ));
-        }
+        (ObjectModel::Set, _) => return Err(unfit("a set starts as its members", "'#{1 2}'")),
         (ObjectModel::Counter, sum @ HistoryValue::Integer(_)) => sum,
-        (ObjectModel::Counter, _) => {
-            return Err(format!(
-                "error: a counter starts as a whole number, and --initial is {}\nhelp: write --initial 0",
-                quoted(text)
-            ));
-        }
+        (ObjectModel::Counter, _) => return Err(unfit("a counter starts as a whole number", "0")),
     }))
 }

@@ -3,12 +3,11 @@
 use std::{io::ErrorKind, path::Path};
 
 use crate::{
-    scenario::problem::quoted,
     system::{WriteMode, write_whole_file},
     terminal::shell::shell_quote,
 };
 
-use super::output::{CliResult, file_error, print, write_output};
+use super::output::{CliResult, exists_error, file_error, print, write_output};
 
 /// A short but complete lesson. Its comments say where to change it.
 const LESSON: &str = include_str!("../../assets/first-lesson.yaml");
@@ -19,14 +18,12 @@ pub(super) fn new(name: Option<&str>) -> CliResult {
     let name = name.unwrap_or(NAME);
     let is_yaml = Path::new(name).extension().is_some_and(|ending| ending == "yaml" || ending == "yml");
     let name = if is_yaml { name.to_owned() } else { format!("{name}.yaml") };
-    write_whole_file(Path::new(&name), &LESSON.replace(NAME, &name), WriteMode::New).map_err(|error| {
-        if error.kind() != ErrorKind::AlreadyExists {
-            return file_error(Path::new(&name), &error);
+    let path = Path::new(&name);
+    write_whole_file(path, &LESSON.replace(NAME, &name), WriteMode::New).map_err(|error| {
+        match error.kind() {
+            ErrorKind::AlreadyExists => exists_error(path, "`laggard new NAME` takes another name"),
+            _ => file_error(path, &error),
         }
-        format!(
-            "error: there is a file {} already\nhelp: `laggard new NAME` takes another name",
-            quoted(&name)
-        )
     })?;
     let typed = shell_quote(&name);
     print(&format!("{name} is a whole lesson: watch it, then make it yours\n"));

@@ -88,6 +88,11 @@ pub(super) fn file_error(path: &Path, error: &io::Error) -> String {
     format!("error: {} cannot be written: {}", quoted(&path.to_string_lossy()), describe_io_error(error))
 }
 
+/// Says that a file is in the way.
+pub(super) fn exists_error(path: &Path, help: &str) -> String {
+    format!("error: there is a file {} already\nhelp: {help}", quoted(&path.to_string_lossy()))
+}
+
 /// The errors of a document, in colours if standard error may have them.
 pub(super) fn document_error(problems: &DocumentErrors) -> String {
     let is_coloured =

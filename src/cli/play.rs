@@ -3,7 +3,7 @@
 use std::{net::SocketAddr, sync::Arc};
 
 use super::{
-    given::{is_name, load},
+    given::{is_name, load, unknown_name_error},
     output::{CliResult, flush, print, write_output},
     play_args::PlayArgs,
     screen::{resolve_appearance, run_screen},
@@ -49,14 +49,10 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
     }
     // No built-in preset is a level, and some have names like one.
     if is_name(argument) || builtin_text(argument).is_some() {
-        let names = builtin_level_names;
-        let near = names()
-            .find(|name| argument.len() > 2 && name.contains(argument))
-            .or_else(|| nearest(argument, names()));
-        let list =
-            || format!("the levels are 1 to {}: {}", names().count(), names().collect::<Vec<_>>().join(", "));
-        let help = near.map_or_else(list, |near| format!("did you mean {}?", quoted(near)));
-        return Err(format!("error: there is no level {}\nhelp: {help}", quoted(argument)));
+        let names: Vec<&str> = builtin_level_names().collect();
+        let containing = names.iter().copied().find(|name| argument.len() > 2 && name.contains(argument));
+        let near = containing.or_else(|| nearest(argument, builtin_level_names()));
+        return Err(unknown_name_error("level", argument, near, &names));
     }
     let scenario = load(argument)?;
     if scenario.level.is_none() {
