@@ -41,11 +41,9 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
         let text = format!("{:>9}  {}{cause}", precision.format(line.at.at), line.text);
         lines.push(RunLine { at: line.at, text, pattern });
     }
-    lines.extend(report.said.iter().map(|(at, prompt)| RunLine {
-        at: *at,
-        text: prompt_text(prompt),
-        pattern: None,
-    }));
+    for (at, prompt) in &report.said {
+        lines.push(RunLine { at: *at, text: prompt_text(prompt), pattern: None });
+    }
     // A stable sort: a prompt comes after the events of its moment, and before later ones.
     lines.sort_by_key(|line| line.at);
     for line in fold_repetitions(&lines) {
@@ -66,9 +64,8 @@ fn prompt_text(prompt: &LessonPrompt) -> String {
 }
 
 fn print_summary(report: &RunReport) {
-    let tally = report.timeline.ledger().tally;
-    let lost = report.timeline.ledger().lost_writes(report.timeline.simulation());
-    let simulation = report.timeline.simulation();
+    let (simulation, ledger) = (report.timeline.simulation(), report.timeline.ledger());
+    let (tally, lost) = (ledger.tally, ledger.lost_writes(simulation));
     let agree = if simulation.converged() { "converged" } else { "DIVERGED" };
     print(&format!(
         "{agree} at {}: {} writes, {} reads ({} stale), {lost} lost writes, {} failed; {} messages, {} died\n",
@@ -83,15 +80,15 @@ fn print_summary(report: &RunReport) {
     if let Some(end) = convergence_blocker(simulation).filter(|_| !simulation.converged()) {
         print(&format!("  open     whether the replicas will agree, until {end}\n"));
     }
-    if let Some(sides) = report.timeline.ledger().availability_by_side(simulation) {
-        let (answered, all) = report.timeline.ledger().availability();
+    if let Some(sides) = ledger.availability_by_side(simulation) {
+        let (answered, all) = ledger.availability();
         print(&format!("  answered {answered} of {all}; while partitioned: {sides}\n"));
     }
-    let losses = report.timeline.ledger().losses(simulation);
+    let losses = ledger.losses(simulation);
     for loss in losses.iter().take(MAX_LOSSES) {
         print(&format!("  lost     {} ({}): {}\n", loss.value, loss.write, loss.why));
     }
-    for write in report.timeline.ledger().stranded_writes(simulation).iter().take(MAX_LOSSES) {
+    for write in ledger.stranded_writes(simulation).iter().take(MAX_LOSSES) {
         let why = simulation.newest_primary().map(|newest| stranded_text(newest, &simulation.names()));
         print(&format!("  stranded {} ({}): {}\n", write.value, write.id, why.unwrap_or_default()));
     }
@@ -106,17 +103,14 @@ pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
         Verdict::Holds => format!("  holds    {}{place}", finding.what),
         Verdict::Unknown(why) => format!("  unknown  {}{place}: {why}", finding.what),
         Verdict::Violated(evidence) => {
-            let why: Vec<String> = evidence
-                .iter()
-                .map(|e| {
-                    if e.at == RunPosition::default() {
-                        e.text.clone()
-                    } else {
-                        format!("{} at {}", e.text, e.at)
-                    }
-                })
-                .collect();
-            format!("  FAILS    {}{place}: {}", finding.what, why.join("; "))
+            let why = evidence.iter().map(|it| {
+                if it.at == RunPosition::default() {
+                    it.text.clone()
+                } else {
+                    format!("{} at {}", it.text, it.at)
+                }
+            });
+            format!("  FAILS    {}{place}: {}", finding.what, why.collect::<Vec<_>>().join("; "))
         }
     }
 }

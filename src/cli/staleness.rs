@@ -103,15 +103,16 @@ fn round_waits(longest: SimDuration) -> Vec<SimDuration> {
 
 /// Runs the model once for each reading that the file leaves open: how a round trip divides, and where values lie in a bucket.
 fn from_file(file: &Path, args: &StalenessArgs, plan: TrialPlan) -> CliResult<StalenessReport> {
-    let mut measured: Vec<(String, Measurement)> = Vec::new();
+    let (mut measured, mut sources) = (Vec::new(), Vec::new());
     for path in [Some(file), args.back.as_deref().filter(|back| *back != file)].into_iter().flatten() {
-        let name = path.to_string_lossy().into_owned();
+        let name = path.to_string_lossy();
         let opened = Measurement::open(path, args.unit, args.series.as_deref());
         let opened =
             opened.map_err(|error| format!("error: {}", error.describe(&name, OptionSyntax::Flags)))?;
-        measured.push((name, opened));
+        sources.push(format!("{}: {}", quoted(&name), opened.summary().join(", ")));
+        measured.push(opened);
     }
-    let (there, back) = (&measured[0].1.series, &measured[measured.len() - 1].1.series);
+    let (there, back) = (&measured[0].series, &measured[measured.len() - 1].series);
     let (splits, mut notes) = round_trip_splits(args);
     let mut positions = vec![BucketPosition::Spread];
     if there.has_wide_buckets() || back.has_wide_buckets() {
@@ -127,17 +128,8 @@ fn from_file(file: &Path, args: &StalenessArgs, plan: TrialPlan) -> CliResult<St
     let models = positions.iter().flat_map(|position| splits.iter().map(|shares| model(*position, shares)));
     let report = from_models(&models.collect::<Vec<_>>(), args, plan)?;
     notes.push("The max is not the worst case: a file misses outages. No trial goes beyond it.".into());
-    notes.extend(measured.iter().flat_map(|(_, measurement)| measurement.series.notes.clone()));
-    let source = |(name, measurement): &(String, Measurement)| {
-        format!("{}: {}", quoted(name), measurement.summary().join(", "))
-    };
-    let sources = measured.iter().map(source).collect();
-    Ok(StalenessReport {
-        sources,
-        notes,
-        measured: measured.into_iter().map(|(_, it)| it).collect(),
-        ..report
-    })
+    notes.extend(measured.iter().flat_map(|measurement| measurement.series.notes.clone()));
+    Ok(StalenessReport { sources, measured, notes, ..report })
 }
 
 /// The shares of the measured times that the way there and the way back take, and sentences that say so.
@@ -184,10 +176,8 @@ fn from_preset(
         let mut changed = Scenario::clone(scenario);
         (changed.settings.read_level, changed.settings.write_level) = (level(sizes.read), level(sizes.write));
         let simulation = Simulation::new(Arc::new(changed), seed);
-        Ok(QuorumRow {
-            sizes,
-            readings: vec![plan.run_coordinators(&CoordinatorModel::of(&simulation, key)?)?],
-        })
+        let model = CoordinatorModel::of(&simulation, key)?;
+        Ok(QuorumRow { sizes, readings: vec![plan.run_coordinators(&model)?] })
     };
     let rows =
         listed_quorums(model.copies()).into_iter().map(row).collect::<Result<_, &str>>().map_err(refuse)?;

@@ -87,21 +87,18 @@ impl JudgeReport<'_> {
 
     pub(super) fn json(&self) -> String {
         let OutcomeCounts { ok, failed, unknown } = self.history.counts;
-        let keys: Vec<Value> = self
-            .objects()
-            .map(|(object, verdict)| {
-                let key = object.key.as_ref().map(ToString::to_string);
-                let (operations, name) = (object.operations.len(), verdict.overall().name());
-                let mut line = json!({"key": key, "operations": operations, "verdict": name});
-                if let Some(why) = verdict.reason(self.budget) {
-                    line["why"] = why.into();
-                }
-                if let ObjectVerdict::Violated(Some(witness)) = verdict {
-                    line["witness"] = witness_json(object, witness);
-                }
-                line
-            })
-            .collect();
+        let keys = self.objects().map(|(object, verdict)| {
+            let key = object.key.as_ref().map(ToString::to_string);
+            let (operations, name) = (object.operations.len(), verdict.overall().name());
+            let mut line = json!({"key": key, "operations": operations, "verdict": name});
+            if let Some(why) = verdict.reason(self.budget) {
+                line["why"] = why.into();
+            }
+            if let ObjectVerdict::Violated(Some(witness)) = verdict {
+                line["witness"] = witness_json(object, witness);
+            }
+            line
+        });
         let report = json!({
             "history": self.name,
             "model": self.history.model.name(),
@@ -111,7 +108,7 @@ impl JudgeReport<'_> {
             "skipped": self.skipped,
             "steps": self.verdict.steps,
             "verdict": self.verdict.overall().name(),
-            "keys": keys,
+            "keys": keys.collect::<Value>(),
             "exit": self.exit_code(),
         });
         format!("{report}\n")
@@ -156,22 +153,18 @@ fn line_range(operation: &Operation) -> String {
 }
 
 fn witness_json(object: &ObjectHistory, witness: &Witness) -> Value {
-    let operations: Vec<Value> = witness
-        .operations
-        .iter()
-        .map(|place| {
-            let operation = &object.operations[*place];
-            json!({
-                "process": operation.process,
-                "did": operation.to_text(),
-                "lines": [operation.lines.invoked, operation.lines.returned],
-                "completes": *place == witness.culprit,
-            })
+    let operations = witness.operations.iter().map(|place| {
+        let operation = &object.operations[*place];
+        json!({
+            "process": operation.process,
+            "did": operation.to_text(),
+            "lines": [operation.lines.invoked, operation.lines.returned],
+            "completes": *place == witness.culprit,
         })
-        .collect();
+    });
     json!({
         "words": witness.explanation,
-        "operations": operations,
+        "operations": operations.collect::<Value>(),
         "smallest": witness.minimality == Minimality::Proved,
     })
 }
