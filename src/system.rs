@@ -35,7 +35,7 @@ pub(crate) use family::{
     write_to_terminal,
 };
 pub(crate) use files::{create_private, describe_io_error, read_limited};
-pub(crate) use folder::user_folder;
+pub(crate) use folder::{state_folder, user_folder};
 pub(crate) use here::{TerminalReader, has_exited, plain_output_reason, set_mouse};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use here::{raise_file_limit, set_tcp_user_timeout};

@@ -9,7 +9,6 @@
 //! the script may have changed since.
 
 use std::{
-    ffi::OsString,
     fs,
     path::{Path, PathBuf},
 };
@@ -20,7 +19,7 @@ use crate::{
     lab::Snapshot,
     latencies::find_preset,
     scenario::{Scenario, ScriptStep, builtin_text},
-    system::{WriteMode, describe_io_error, has_exited, process_id, user_folder, write_whole_file},
+    system::{WriteMode, describe_io_error, has_exited, process_id, state_folder, write_whole_file},
     tui::ui::Ui,
 };
 
@@ -63,9 +62,9 @@ impl Bookmark {
         })
     }
 
-    /// The bookmark that was written last, if there is one. `variable` looks up an environment variable.
-    pub fn read(variable: impl Fn(&str) -> Option<OsString>) -> Option<Self> {
-        serde_yaml::from_str(&fs::read_to_string(bookmark_path(variable)?).ok()?).ok()
+    /// The bookmark that was written last, if there is one.
+    pub fn read() -> Option<Self> {
+        serde_yaml::from_str(&fs::read_to_string(bookmark_path()?).ok()?).ok()
     }
 
     /// True while the screen with this lesson is open.
@@ -112,8 +111,8 @@ fn absolute_name(preset: &str) -> String {
     }
 }
 
-fn bookmark_path(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
-    Some(user_folder(variable, ["XDG_STATE_HOME", ".local/state", "LOCALAPPDATA"])?.join("lesson.yaml"))
+fn bookmark_path() -> Option<PathBuf> {
+    Some(state_folder()?.join("lesson.yaml"))
 }
 
 /// Keeps the file up to date with a screen.
@@ -126,8 +125,8 @@ pub(crate) struct BookmarkWriter {
 }
 
 impl BookmarkWriter {
-    pub(crate) fn new(variable: impl Fn(&str) -> Option<OsString>) -> Self {
-        Self { file: bookmark_path(variable), last_position: None }
+    pub(crate) fn new() -> Self {
+        Self { file: bookmark_path(), last_position: None }
     }
 
     /// Writes the bookmark if the lesson has come to another step and does not wait on the way to the next sentence.

@@ -1,7 +1,7 @@
 //! `laggard notes`: the speaker's notes in a terminal of their own. It follows the lesson by its [`Bookmark`] and has no
 //! connection to the screen that shows the lesson.
 
-use std::{env, io, time::Duration};
+use std::{io, time::Duration};
 
 use ratatui::{
     layout::Rect,
@@ -43,7 +43,7 @@ pub struct NotesPage {
 impl NotesPage {
     /// The notes for the lesson that was opened last. None if no lesson ever was.
     pub fn current() -> Option<Self> {
-        Bookmark::read(|name| env::var_os(name)).map(|bookmark| Self::of(&bookmark))
+        Bookmark::read().map(|bookmark| Self::of(&bookmark))
     }
 
     fn of(bookmark: &Bookmark) -> Self {
@@ -97,7 +97,7 @@ pub async fn run(
     let mut input = InputStream::start(guard)?;
     let (mut notes, mut last_bookmark, mut view) = (NotesPage::default(), None, NotesView::Text);
     for poll in (0..POLLS_PER_OPEN_CHECK).cycle() {
-        let bookmark = Bookmark::read(|name| env::var_os(name));
+        let bookmark = Bookmark::read();
         if poll == 0 || last_bookmark != bookmark {
             notes = bookmark.as_ref().map_or_else(empty_page, NotesPage::of);
             last_bookmark = bookmark;

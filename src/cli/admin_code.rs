@@ -1,13 +1,10 @@
 //! Tells the presenter how to reach the server. A terminal may stand on a projector, so it never shows the admin code.
 
-use std::{
-    env,
-    io::{self, IsTerminal as _},
-};
+use std::io::{self, IsTerminal as _};
 
 use crate::{
     lab::ServerInfo,
-    system::{WriteMode, describe_io_error, user_folder, write_whole_file},
+    system::{WriteMode, describe_io_error, state_folder, write_whole_file},
 };
 
 /// Every address, and the admin code for a program that reads standard output. A terminal gets the name of a private file
@@ -27,9 +24,9 @@ pub(super) fn startup_text(server: &ServerInfo) -> String {
 
 /// Returns the name of the file. Each port has its own, because several servers may run.
 fn write_code(code: &str, port: &str) -> Result<String, String> {
-    let folder = user_folder(|name| env::var_os(name), ["XDG_STATE_HOME", ".local/state", "LOCALAPPDATA"]);
-    let file =
-        folder.ok_or("you have no home folder; set XDG_STATE_HOME")?.join(format!("admin-code-{port}"));
+    let file = state_folder()
+        .ok_or("you have no home folder; set XDG_STATE_HOME")?
+        .join(format!("admin-code-{port}"));
     let name = file.display().to_string();
     match write_whole_file(&file, &format!("{code}\n"), WriteMode::Private) {
         Ok(()) => Ok(name),

@@ -55,7 +55,7 @@ struct LaunchOptions<'a> {
 /// `laggard lesson`: opens these lessons; without any, continues where the user left the course.
 pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) -> CliResult {
     let all: Vec<String> = lesson_names().collect();
-    let bookmark = Bookmark::read(|name| std::env::var_os(name)).filter(|_| wanted.is_empty());
+    let bookmark = Bookmark::read().filter(|_| wanted.is_empty());
     if let Some(left) = bookmark.and_then(Bookmark::resume_point) {
         let (preset, course) = (DEFAULT_PRESET, left.course.clone());
         let options = LaunchOptions { preset, seed: None, course, bookmark: Some(left) };
@@ -123,7 +123,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         if served.is_some() || opens_at_end { StaleReadAction::Ignore } else { StaleReadAction::Invite };
     let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running };
     let screen = async move {
-        let (folder, class) = (JournalFolder::of_user(|name| std::env::var_os(name)), Arc::clone(&ui.class));
+        let (folder, class) = (JournalFolder::of_user(), Arc::clone(&ui.class));
         let handle = match served {
             Some(port) => spawn_server(scenario, start, folder, port, class)?,
             None => spawn_with_journal(scenario, start, JournalWriter::new(folder, class)).0,

@@ -48,7 +48,7 @@ type ResumedSession = (Arc<SavedRun>, JournalFile);
 
 pub(super) fn serve(args: &ServeArgs) -> CliResult {
     crate::system::survive_file_size_limit();
-    let folder = JournalFolder::of_user(|name| std::env::var_os(name));
+    let folder = JournalFolder::of_user();
     let (scenario, resumed) = find_run(args, folder.as_ref())?;
     let earlier: Option<ServerState> = resumed.as_ref().and_then(|(run, _)| run.state(StatePart::Server));
     let address = args.address.or(earlier.as_ref().map(|earlier| earlier.address));

@@ -1,6 +1,11 @@
 //! The program's folders for the user's own files.
 
-use std::{ffi::OsString, path::PathBuf};
+use std::{env, ffi::OsString, path::PathBuf};
+
+/// The folder for what the program remembers between its runs.
+pub(crate) fn state_folder() -> Option<PathBuf> {
+    user_folder(|name| env::var_os(name), ["XDG_STATE_HOME", ".local/state", "LOCALAPPDATA"])
+}
 
 /// The folder for some kind of the user's own files. The three names are: the variable of the XDG Base
 /// Directory Specification (which says to ignore relative paths), its default below the home folder, and the

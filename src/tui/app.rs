@@ -73,11 +73,10 @@ struct App {
 impl App {
     /// Offers to resume the last session. An imported history is no session.
     fn new(mut ui: Ui, actor: ActorHandle, watcher: Option<PresetWatcher>) -> Self {
-        let variable = |name: &str| std::env::var_os(name);
-        let folder = JournalFolder::of_user(variable).filter(|_| ui.history().is_none());
+        let folder = JournalFolder::of_user().filter(|_| ui.history().is_none());
         let resumer = SessionResumer::new(folder.as_ref(), &mut ui);
         let screen = Screen::on_terminal(input::size());
-        let bookmark = BookmarkWriter::new(variable);
+        let bookmark = BookmarkWriter::new();
         let watcher = watcher.map(|watcher| (watcher, now()));
         Self { ui, actor, screen, recording: None, resumer, bookmark, next_frame: None, watcher }
     }

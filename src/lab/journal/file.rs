@@ -2,14 +2,13 @@
 //! journal without a lock can be resumed, whichever process has the old process id now.
 
 use std::{
-    ffi::OsString,
     fs::{self, File, TryLockError},
     io::{self, BufReader, ErrorKind, Seek as _, SeekFrom, Write as _},
     path::{Path, PathBuf},
 };
 
 use super::record::{JournalReadError, SavedRun, read_header};
-use crate::system::{create_private, user_folder};
+use crate::system::{create_private, state_folder};
 
 pub const JOURNAL_ENDING: &str = "journal";
 /// A new journal removes the ended ones beyond this number, the oldest first.
@@ -39,9 +38,9 @@ pub struct JournalFile {
 }
 
 impl JournalFolder {
-    /// `None` if the system has no folder for state. `variable` looks up an environment variable.
-    pub fn of_user(variable: impl Fn(&str) -> Option<OsString>) -> Option<Self> {
-        user_folder(variable, ["XDG_STATE_HOME", ".local/state", "LOCALAPPDATA"]).map(Self)
+    /// `None` if the system has no folder for state.
+    pub fn of_user() -> Option<Self> {
+        state_folder().map(Self)
     }
 
     /// The session that ended last; with `preset`, the last one whose preset has this text.

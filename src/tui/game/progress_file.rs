@@ -10,7 +10,7 @@ use std::{env, fs, io, path::PathBuf};
 
 use crate::{
     lab::game::GameProgress,
-    system::{IS_WEB_PAGE, WriteMode, describe_io_error, user_folder, write_whole_file},
+    system::{IS_WEB_PAGE, WriteMode, describe_io_error, state_folder, write_whole_file},
 };
 
 #[derive(Debug, Default)]
@@ -23,9 +23,8 @@ pub struct ProgressFile {
 impl ProgressFile {
     /// The user's file, and the progress in it. A damaged file counts as empty; [`Self::save`] reports it.
     pub fn of_user() -> (Self, GameProgress) {
-        let folder =
-            user_folder(|name| env::var_os(name), ["XDG_STATE_HOME", ".local/state", "LOCALAPPDATA"]);
-        let mut file = Self { path: folder.map(|folder| folder.join("play.json")), ..Self::default() };
+        let mut file =
+            Self { path: state_folder().map(|folder| folder.join("play.json")), ..Self::default() };
         file.kept = file.read().unwrap_or_default();
         let progress = file.kept.clone();
         (file, progress)
