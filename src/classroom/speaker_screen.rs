@@ -1,7 +1,7 @@
 //! `laggard notes`: the speaker's notes in a terminal of their own. It follows the lesson by its [`Bookmark`] and has no
 //! connection to the screen that shows the lesson.
 
-use std::{env, io, time::Duration};
+use std::{io, time::Duration};
 
 use ratatui::{
     layout::Rect,
@@ -10,12 +10,12 @@ use ratatui::{
 
 use super::{
     bookmark::{Bookmark, BookmarkError},
-    speaker_notes::SpeakerNotes,
+    speaker_notes::{NotesRow, speaker_notes},
 };
 use crate::{
     latencies::find_preset,
     scenario::Scenario,
-    system::events::{KeyCode, KeyEvent, KeyModifiers},
+    system::events::{KeyCode, KeyModifiers},
     terminal::{
         backdrop::BackgroundQuery,
         guard::{TerminalGuard, TerminationSignal},
@@ -35,8 +35,7 @@ const POLLS_PER_OPEN_CHECK: u32 = 20;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct NotesPage {
     pub title: String,
-    /// Each text with its label.
-    pub rows: Vec<(&'static str, String)>,
+    pub rows: Vec<NotesRow>,
     /// URL of the same page for a phone.
     pub url: Option<String>,
 }
@@ -44,7 +43,7 @@ pub struct NotesPage {
 impl NotesPage {
     /// The notes for the lesson that was opened last. None if no lesson ever was.
     pub fn current() -> Option<Self> {
-        Bookmark::read(|name| env::var_os(name)).map(|bookmark| Self::of(&bookmark))
+        Bookmark::read().map(|bookmark| Self::of(&bookmark))
     }
 
     fn of(bookmark: &Bookmark) -> Self {
@@ -60,7 +59,7 @@ impl NotesPage {
     }
 
     fn of_lesson(scenario: &Scenario, bookmark: &Bookmark) -> Self {
-        let mut rows = SpeakerNotes::of(scenario, bookmark.step).rows();
+        let mut rows = speaker_notes(scenario, bookmark.step);
         let later = bookmark.later_lessons().iter();
         let minutes: u32 = later.filter_map(|lesson| Some(find_preset(lesson).ok()?.lesson?.minutes)).sum();
         if minutes > 0 {
@@ -88,13 +87,6 @@ enum NotesView {
     QrCode,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum NotesAction {
-    Quit,
-    ToggleView,
-    Ignore,
-}
-
 /// Follows the lesson until the speaker quits. Returns the exit status.
 pub async fn run(
     guard: &mut TerminalGuard,
@@ -105,17 +97,14 @@ pub async fn run(
     let mut input = InputStream::start(guard)?;
     let (mut notes, mut last_bookmark, mut view) = (NotesPage::default(), None, NotesView::Text);
     for poll in (0..POLLS_PER_OPEN_CHECK).cycle() {
-        let bookmark = Bookmark::read(|name| env::var_os(name));
+        let bookmark = Bookmark::read();
         if poll == 0 || last_bookmark != bookmark {
             notes = bookmark.as_ref().map_or_else(empty_page, NotesPage::of);
             last_bookmark = bookmark;
         }
         let drawn = screen.draw(|buffer| {
-            draw(
-                &mut Painter { buffer, theme: &theme, glyphs, shapes: &ShapeAssignment::default() },
-                &notes,
-                view,
-            );
+            let shapes = &ShapeAssignment::default();
+            draw(&mut Painter { buffer, theme: &theme, glyphs, shapes }, &notes, view);
             None
         });
         if drawn.is_err() {
@@ -128,13 +117,14 @@ pub async fn run(
         };
         theme = backdrop.theme_after(&event, theme);
         match event {
-            InputEvent::Key(key) => match action_for(key) {
-                NotesAction::Quit => break,
-                NotesAction::ToggleView if view == NotesView::Text && notes.url.is_some() => {
-                    view = NotesView::QrCode;
+            InputEvent::Key(key) => match (key.code, key.modifiers) {
+                (KeyCode::Char('q') | KeyCode::Esc, KeyModifiers::NONE)
+                | (KeyCode::Char('c'), KeyModifiers::CONTROL) => break,
+                (KeyCode::Char('j' | 'J'), _) => {
+                    let shows_code = view == NotesView::Text && notes.url.is_some();
+                    view = if shows_code { NotesView::QrCode } else { NotesView::Text };
                 }
-                NotesAction::ToggleView => view = NotesView::Text,
-                NotesAction::Ignore => {}
+                _ => {}
             },
             InputEvent::Resize(size) => drop(screen.resize(size)),
             InputEvent::Resumed(size) => {
@@ -147,15 +137,6 @@ pub async fn run(
     }
     input.await_answer().await;
     Ok(0)
-}
-
-fn action_for(key: KeyEvent) -> NotesAction {
-    match (key.code, key.modifiers) {
-        (KeyCode::Char('q') | KeyCode::Esc, KeyModifiers::NONE)
-        | (KeyCode::Char('c'), KeyModifiers::CONTROL) => NotesAction::Quit,
-        (KeyCode::Char('j' | 'J'), _) => NotesAction::ToggleView,
-        _ => NotesAction::Ignore,
-    }
 }
 
 fn empty_page() -> NotesPage {
@@ -187,7 +168,7 @@ fn draw(paint: &mut Painter<'_>, notes: &NotesPage, view: NotesView) {
 /// Columns of a label.
 const LABEL_WIDTH: u16 = 7;
 
-fn draw_rows(paint: &mut Painter<'_>, area: Rect, rows: &[(&'static str, String)]) {
+fn draw_rows(paint: &mut Painter<'_>, area: Rect, rows: &[NotesRow]) {
     let mut lines: Vec<Line<'static>> = Vec::new();
     for (label, text) in rows {
         // These two belong to the row above.

@@ -14,32 +14,30 @@ use crate::{
         locate::is_forbidden,
         problem::{nearest, quoted},
     },
-    system::{IS_WEB_PAGE, WriteMode, write_whole_file},
+    system::{WriteMode, write_whole_file},
     terminal::shell::{set_options, shell_quote},
 };
 
 use super::{
     find_args::{DEFAULT_RUNS, FindArgs},
     given::{apply_changes, load},
-    output::{CliResult, ConsoleOutput, file_error},
+    output::{CliResult, exists_error, file_error, print, print_error, write_output},
     threads::thread_count,
 };
 
 const EXIT_NOT_FOUND: u8 = 1;
+const OTHER_NAME: &str = "remove it, or give -o another name";
 /// In characters, for each of the two parts of a file's name.
 const MAX_NAME_PART: usize = 40;
 
-pub(super) fn find(args: &FindArgs, out: &mut ConsoleOutput) -> CliResult {
-    if IS_WEB_PAGE {
-        return Err("error: `find` works only in a terminal".into());
-    }
+pub(super) fn find(args: &FindArgs) -> CliResult {
     let error = |why: String| format!("error: {why}");
     let faults = allowed_faults(&args.faults)?;
     let is_piped = args.output.as_deref() == Some(Path::new("-"));
     if let Some(path) = args.output.as_deref().filter(|path| !is_piped && path.exists()) {
-        return Err(exists_error(path));
+        return Err(exists_error(path, OTHER_NAME));
     }
-    let preset = without_script(&*load(&args.preset, out)?).map_err(error)?;
+    let preset = without_script(&*load(&args.preset)?).map_err(error)?;
     let preset = apply_changes(Arc::new(preset), &args.set)?;
     let threads = thread_count(args.threads);
     let options =
@@ -49,9 +47,9 @@ pub(super) fn find(args: &FindArgs, out: &mut ConsoleOutput) -> CliResult {
         SearchOutcome::NotFound { cut_off } => {
             let text = not_found_text(&search, args.runs, cut_off);
             if is_piped {
-                out.error(&text);
+                print_error(&text);
             } else {
-                out.print(&text);
+                print(&text);
             }
             Ok(EXIT_NOT_FOUND)
         }
@@ -62,12 +60,14 @@ pub(super) fn find(args: &FindArgs, out: &mut ConsoleOutput) -> CliResult {
                 preset.text
             );
             if is_piped {
-                return out.write_output(&text, None);
+                return write_output(&text, None);
             }
-            out.print(&found_text(&search, run, &preset));
+            print(&found_text(&search, run, &preset));
             let file = shell_quote(&save(&text, args, search.goal_name())?.to_string_lossy());
-            out.write_output(
-                &format!("Saved. Watch it (n plays the script), or read every event:\n  laggard {file}\n  laggard run {file}\n"),
+            write_output(
+                &format!(
+                    "Saved. Watch it (n plays the script), or read every event:\n  laggard {file}\n  laggard run {file}\n"
+                ),
                 None,
             )
         }
@@ -155,7 +155,7 @@ fn save(text: &str, args: &FindArgs, goal: &str) -> CliResult<PathBuf> {
         match write_whole_file(&path, text, WriteMode::New) {
             Ok(()) => return Ok(path),
             Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(file_error(&path, &error)),
-            Err(_) if args.output.is_some() => return Err(exists_error(&path)),
+            Err(_) if args.output.is_some() => return Err(exists_error(&path, OTHER_NAME)),
             Err(_) => number += 1,
         }
     }
@@ -165,11 +165,4 @@ fn name_part(text: &str) -> String {
     let words: Vec<&str> =
         text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
     words.join("-").chars().take(MAX_NAME_PART).collect()
-}
-
-fn exists_error(path: &Path) -> String {
-    format!(
-        "error: there is a file {} already\nhelp: remove it, or give -o another name",
-        quoted(&path.to_string_lossy())
-    )
 }

@@ -21,13 +21,13 @@ use crate::{
 use super::{
     args::Args,
     measured,
-    output::{CliResult, ConsoleOutput, document_error},
+    output::{CliResult, document_error, print_error},
 };
 
 /// Loads a preset by name, path or link.
-pub(super) fn load(argument: &str, out: &mut ConsoleOutput) -> CliResult<Arc<Scenario>> {
+pub(super) fn load(argument: &str) -> CliResult<Arc<Scenario>> {
     if is_journal(argument) {
-        return load_journal(argument, out).map(Arc::new);
+        return load_journal(argument).map(Arc::new);
     } else if RunLink::is_link(argument) {
         return linked_preset(argument).map(Arc::new);
     }
@@ -43,11 +43,11 @@ pub(super) fn is_journal(argument: &str) -> bool {
 }
 
 /// The run of a journal as a saved session.
-fn load_journal(path: &str, out: &mut ConsoleOutput) -> CliResult<Scenario> {
+fn load_journal(path: &str) -> CliResult<Scenario> {
     let run = fs::File::open(path).map_err(Into::into).and_then(|file| SavedRun::read(BufReader::new(file)));
     run.iter()
         .filter_map(SavedRun::damage_warning)
-        .for_each(|warning| out.error(&format!("warning: {warning}")));
+        .for_each(|warning| print_error(&format!("warning: {warning}")));
     run.and_then(SavedRun::into_session)
         .map_err(|why| format!("error: {} cannot be read: {why}", quoted(path)))
 }
@@ -91,10 +91,12 @@ pub(super) fn find_lesson(lesson: &str) -> CliResult<String> {
     if !is_name(lesson) {
         return Ok(lesson.to_owned());
     }
-    let list = || format!("the lessons are 1 to {}: {}", all.len(), names().collect::<Vec<_>>().join(", "));
-    let help = nearest(lesson_name(lesson), names())
-        .map_or_else(list, |near| format!("did you mean {}?", quoted(near)));
-    Err(format!("error: there is no lesson {}\nhelp: {help}", quoted(lesson)))
+    Err(unknown_name_error(
+        "lesson",
+        lesson,
+        nearest(lesson_name(lesson), names()),
+        &names().collect::<Vec<_>>(),
+    ))
 }
 
 /// Applies `--set` to a preset.
@@ -123,6 +125,13 @@ pub(super) fn parse_time(text: &str, flag: &str) -> CliResult<SimTime> {
 pub(super) fn is_name(argument: &str) -> bool {
     let is_file = argument == "-" || argument.contains(['/', '.', '#']) || Path::new(argument).exists();
     !is_file && builtin_text(argument).is_none()
+}
+
+/// The error for a lesson or a level that does not exist. `near` is the name that may be meant.
+pub(super) fn unknown_name_error(kind: &str, wanted: &str, near: Option<&str>, all: &[&str]) -> String {
+    let list = || format!("the {kind}s are 1 to {}: {}", all.len(), all.join(", "));
+    let help = near.map_or_else(list, |near| format!("did you mean {}?", quoted(near)));
+    format!("error: there is no {kind} {}\nhelp: {help}", quoted(wanted))
 }
 
 /// Advice after an unknown word.

@@ -4,15 +4,11 @@
 mod judge_report;
 mod screen;
 
-use std::{
-    fs::File,
-    io::{self, Read as _},
-    sync::Arc,
-};
+use std::sync::Arc;
 
 use super::{
     args::JudgeArgs,
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, print},
     threads::thread_count,
 };
 use crate::{
@@ -22,18 +18,19 @@ use crate::{
     },
     histories::{self, HistoryParseError, MAX_BYTES},
     scenario::problem::quoted,
+    system::read_limited,
     tui::history::ImportedHistory,
 };
 use judge_report::JudgeReport;
 
-pub(super) fn judge(args: &JudgeArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn judge(args: &JudgeArgs) -> CliResult {
     if args.screen && args.consistency == ConsistencyCheck::Sequential {
         return Err("error: the screen shows key by key what is linearizable, and sequential consistency is judged of all keys \
              together\nhelp: leave out --screen, and the verdict is printed".into());
     }
     let name = if args.history == "-" { "standard input" } else { &args.history };
-    let bytes =
-        read_input(&args.history).map_err(|why| format!("error: {} cannot be read: {why}", quoted(name)))?;
+    let bytes = read_limited(args.history.as_ref(), MAX_BYTES)
+        .map_err(|why| format!("error: {} cannot be read: {why}", quoted(name)))?;
     let initial = args.initial.as_deref().map(|text| parse_initial(args.model, text)).transpose()?;
     let malformed = |HistoryParseError { line, column, message, help }| {
         format!("error: {message}\n  --> {name}:{line}:{column}\nhelp: {help}")
@@ -46,7 +43,7 @@ pub(super) fn judge(args: &JudgeArgs, out: &mut ConsoleOutput) -> CliResult {
     let threads = thread_count(None);
     if args.screen {
         let imported = ImportedHistory { name: name.to_owned(), format, skipped, history: Arc::new(history) };
-        return screen::run(imported, budget, threads, &args.appearance, out);
+        return screen::run(imported, budget, threads, &args.appearance);
     }
     let (history, judged) = match args.consistency {
         ConsistencyCheck::Linearizable => {
@@ -56,20 +53,8 @@ pub(super) fn judge(args: &JudgeArgs, out: &mut ConsoleOutput) -> CliResult {
         ConsistencyCheck::Sequential => judge_together(&history, budget, threads),
     };
     let report = JudgeReport { name, format, skipped, history: &history, verdict: &judged, budget };
-    out.print(&if args.json { report.json() } else { report.text() });
+    print(&if args.json { report.json() } else { report.text() });
     Ok(report.exit_code())
-}
-
-fn read_input(path: &str) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    // One byte more than allowed, so that the reader can report it.
-    let limit = MAX_BYTES as u64 + 1;
-    if path == "-" {
-        io::stdin().lock().take(limit).read_to_end(&mut bytes)?;
-    } else {
-        File::open(path)?.take(limit).read_to_end(&mut bytes)?;
-    }
-    Ok(bytes)
 }
 
 /// Reads `--initial` as a value of the model, or as `any`.
@@ -77,6 +62,9 @@ fn parse_initial(model: ObjectModel, text: &str) -> CliResult<InitialState> {
     if text == "any" {
         return Ok(InitialState::Any);
     }
+    let unfit = |rule, example| {
+        format!("error: {rule}, and --initial is {}\nhelp: write --initial {example}", quoted(text))
+    };
     Ok(InitialState::Known(match (model, histories::parse_value(text)) {
         (ObjectModel::Register | ObjectModel::CasRegister, value) => value,
         (ObjectModel::Kv, HistoryValue::Text(text)) => HistoryValue::Text(text),
@@ -86,18 +74,8 @@ fn parse_initial(model: ObjectModel, text: &str) -> CliResult<InitialState> {
             HistoryValue::set(members)
         }
         (ObjectModel::Set, HistoryValue::Nil) => HistoryValue::set(Vec::new()),
-        (ObjectModel::Set, _) => {
-            return Err(format!(
-                "error: a set starts as its members, and --initial is {}\nhelp: write --initial '#{{1 2}}'",
-                quoted(text)
-            ));
-        }
+        (ObjectModel::Set, _) => return Err(unfit("a set starts as its members", "'#{1 2}'")),
         (ObjectModel::Counter, sum @ HistoryValue::Integer(_)) => sum,
-        (ObjectModel::Counter, _) => {
-            return Err(format!(
-                "error: a counter starts as a whole number, and --initial is {}\nhelp: write --initial 0",
-                quoted(text)
-            ));
-        }
+        (ObjectModel::Counter, _) => return Err(unfit("a counter starts as a whole number", "0")),
     }))
 }

@@ -4,33 +4,23 @@ use std::io::{self, IsTerminal as _};
 
 use crate::{
     classroom::speaker_screen::{self, NotesPage},
-    sentences::Refusal,
-    system::IS_WEB_PAGE,
     terminal::guard::TerminalGuard,
 };
 
 use super::{
     args::AppearanceArgs,
-    output::{CliResult, ConsoleOutput, failure},
-    screen::resolve_appearance,
-    serve::runtime,
-    settings::ScreenConfig,
+    output::{CliResult, write_output},
+    screen::{resolve_appearance, run_screen},
 };
 
-pub(super) fn notes(look: &AppearanceArgs, out: &mut ConsoleOutput) -> CliResult {
-    if IS_WEB_PAGE {
-        return Err(format!("error: {}", Refusal::NeedsNativeProgram("the speaker's notes")));
-    }
+pub(super) fn notes(look: &AppearanceArgs) -> CliResult {
     if !io::stdout().is_terminal() {
         let page = NotesPage::current();
         let page = page.ok_or("error: no lesson was ever opened here\n`laggard lesson` begins the course")?;
-        return out.write_output(&page.text(), None);
+        return write_output(&page.text(), None);
     }
-    let appearance = resolve_appearance(ScreenConfig::from_appearance(look))?;
+    let appearance = resolve_appearance(look)?;
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
     let look = (appearance.theme, appearance.glyphs);
-    let result = runtime()
-        .and_then(|runtime| runtime.block_on(speaker_screen::run(&mut guard, look, appearance.backdrop)));
-    drop(guard);
-    Ok(result.unwrap_or_else(|error| failure(&error)))
+    Ok(run_screen(async move { speaker_screen::run(&mut guard, look, appearance.backdrop).await }))
 }

@@ -1,15 +1,15 @@
 //! `laggard [PRESET]`: the screen.
 
-use std::{net::TcpListener, sync::Arc, thread};
+use std::sync::Arc;
 
 use crate::{
     base::Seed,
     classroom::bookmark::Bookmark,
     lab::{
-        ActorHandle, ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, RunLink,
-        ServerInfo, StaleReadAction, StatePart, spawn_with_journal,
+        ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, RunLink,
+        StaleReadAction, spawn_with_journal,
     },
-    scenario::{Scenario, lesson_names},
+    scenario::lesson_names,
     serve,
     system::run_to_end,
     terminal::{
@@ -24,23 +24,22 @@ use crate::{
 };
 
 use super::{
-    args::{ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
+    args::{AppearanceArgs, ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
     config,
     given::{expand_lesson_lists, find_lesson, load},
-    output::{CliResult, ConsoleOutput, failure},
-    serve::{ServerState, runtime, spawn_cluster},
-    settings::ScreenConfig,
+    output::{CliResult, failure, flush, print},
+    serve::spawn_server,
     watch,
 };
 
 /// The preset that opens if the command names none.
 pub(super) const DEFAULT_PRESET: &str = "favorite-color";
 
-pub(super) fn run(args: &ScreenArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
     let course = lesson_names().collect();
     let options = LaunchOptions { preset, seed: args.seed.map(Seed), course, bookmark: None };
-    open_screen(options, &args.presentation, out)
+    open_screen(options, &args.presentation)
 }
 
 /// The first preset of a screen, and the course around it.
@@ -54,24 +53,20 @@ struct LaunchOptions<'a> {
 }
 
 /// `laggard lesson`: opens these lessons; without any, continues where the user left the course.
-pub(super) fn run_lessons(
-    wanted: &[String],
-    presentation: &PresentationArgs,
-    out: &mut ConsoleOutput,
-) -> CliResult {
+pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) -> CliResult {
     let all: Vec<String> = lesson_names().collect();
-    let bookmark = Bookmark::read(|name| std::env::var_os(name)).filter(|_| wanted.is_empty());
+    let bookmark = Bookmark::read().filter(|_| wanted.is_empty());
     if let Some(left) = bookmark.and_then(Bookmark::resume_point) {
         let (preset, course) = (DEFAULT_PRESET, left.course.clone());
         let options = LaunchOptions { preset, seed: None, course, bookmark: Some(left) };
-        return open_screen(options, presentation, out);
+        return open_screen(options, presentation);
     }
     let mut course = Vec::new();
     for lesson in expand_lesson_lists(wanted) {
         let name = find_lesson(&lesson)?;
         // An error in the last lesson appears now, not in front of the class.
         if name != "-" {
-            load(&name, out)?;
+            load(&name)?;
         }
         course.push(name);
     }
@@ -84,26 +79,29 @@ pub(super) fn run_lessons(
     let first = course.first().unwrap_or(&all[0]).clone();
     // One lesson is a start within the course; several are a course of their own.
     let course = if course.len() > 1 { course } else { all };
-    open_screen(LaunchOptions { preset: &first, seed: None, course, bookmark: None }, presentation, out)
+    open_screen(LaunchOptions { preset: &first, seed: None, course, bookmark: None }, presentation)
 }
 
-fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut ConsoleOutput) -> CliResult {
+fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult {
     let LaunchOptions { preset, seed, course, bookmark } = options;
-    let appearance = resolve_appearance(ScreenConfig::from_presentation(args))?;
+    let appearance = resolve_appearance(&args.appearance)?;
     // Reads a preset on standard input before the screen takes the terminal.
-    let scenario = load(preset, out)?;
+    let scenario = load(preset)?;
     let watcher = args.watch.then(|| watch::watcher(preset, &course, seed)).transpose()?;
     let seed = seed.unwrap_or(scenario.seed);
     let listen = |address| serve::listen(address, args.code.as_deref(), &args.host);
     let served = args.serve.map(listen).transpose()?.map(|(listener, served)| (listener, Arc::new(served)));
     if let Some((_, served)) = served.as_ref().filter(|(_, served)| served.codes.is_some()) {
-        out.print(&format!("{}\n", super::admin_code::startup_text(served)));
-        out.flush();
+        print(&format!("{}\n", super::admin_code::startup_text(served)));
+        flush();
     }
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
-    let address = served.as_ref().map(|(_, served)| Arc::clone(served));
     let modes = UiOptions {
-        server: address,
+        big: args.big.unwrap_or(appearance.options.big),
+        remote: args.remote.unwrap_or(appearance.options.remote),
+        motion: args.motion.unwrap_or(appearance.options.motion),
+        cast: args.cast.unwrap_or(appearance.options.cast),
+        server: served.as_ref().map(|(_, served)| Arc::clone(served)),
         course: course.into(),
         page: args.page.local_address(),
         ..appearance.options
@@ -125,40 +123,25 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs, out: &mut Co
         if served.is_some() || opens_at_end { StaleReadAction::Ignore } else { StaleReadAction::Invite };
     let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running };
     let screen = async move {
-        let handle = start_actor(scenario, start, &ui, served)?;
+        let (folder, class) = (JournalFolder::of_user(), Arc::clone(&ui.class));
+        let handle = match served {
+            Some(port) => spawn_server(scenario, start, folder, port, class)?,
+            None => spawn_with_journal(scenario, start, JournalWriter::new(folder, class)).0,
+        };
         if opens_at_end {
             drop(handle.requests.send(LaboratoryRequest::ToEnd));
         } else if is_challenge {
             drop(handle.requests.send(LaboratoryRequest::Try));
         }
-        // The guard ends with this block, so an error is printed on the restored terminal.
         app::run(&mut guard, ui, handle, appearance.backdrop, watcher).await
     };
-    let status = run_to_end(async { screen.await.unwrap_or_else(|error| failure(&error)) });
-    Ok(status.unwrap_or_else(|error| failure(&error)))
+    Ok(run_screen(screen))
 }
 
-/// With a server, the cluster and the network have threads of their own, so a terminal that takes no output stops neither.
-fn start_actor(
-    scenario: Arc<Scenario>,
-    start: LaboratoryOptions,
-    ui: &Ui,
-    listening: Option<(TcpListener, Arc<ServerInfo>)>,
-) -> std::io::Result<ActorHandle> {
-    let folder = JournalFolder::of_user(|name| std::env::var_os(name));
-    let journal = JournalWriter::new(folder, Arc::clone(&ui.class));
-    let Some((listener, server)) = listening else {
-        return Ok(spawn_with_journal(scenario, start, journal).0);
-    };
-    let handle = spawn_cluster(scenario, start, journal)?;
-    handle.keep_state(
-        StatePart::Server,
-        &ServerState { address: listener.local_addr()?, codes: server.codes.clone() },
-    );
-    let answers = serve::run((listener, server), handle.clone(), Arc::clone(&ui.class));
-    let network = runtime()?;
-    thread::Builder::new().name("network".into()).spawn(move || network.block_on(answers))?;
-    Ok(handle)
+/// Returns the exit status. `screen` owns the terminal, so an error is printed on the restored one.
+pub(super) fn run_screen(screen: impl Future<Output = std::io::Result<u8>> + 'static) -> u8 {
+    run_to_end(async { screen.await.unwrap_or_else(|error| failure(&error)) })
+        .unwrap_or_else(|error| failure(&error))
 }
 
 /// How a screen looks, and which input it takes.
@@ -168,32 +151,31 @@ pub(super) struct Appearance {
     pub(super) backdrop: BackgroundQuery,
     pub(super) glyphs: &'static Glyphs,
     pub(super) mouse: MouseCapture,
+    /// As they are saved; the flags of a screen go over them.
     pub(super) options: UiOptions,
 }
 
 /// Takes each setting from the flags, else the environment, else the file, else the terminal.
-pub(super) fn resolve_appearance(flags: ScreenConfig) -> CliResult<Appearance> {
-    let settings = flags.or(config::load(|name| std::env::var_os(name))?);
+pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance> {
+    let saved = config::load(|name| std::env::var_os(name))?;
     let variable = |name: &str| std::env::var(name).ok();
-    let chosen = settings.theme.and_then(ThemeArg::kind).or_else(|| ThemeKind::detect(variable));
+    let theme = flags.theme.or(saved.get("theme"));
+    let chosen = theme.and_then(ThemeArg::kind).or_else(|| ThemeKind::detect(variable));
     let backdrop =
         if chosen.is_some() { BackgroundQuery::Known } else { BackgroundQuery::of_terminal(variable) };
     let kind = chosen.unwrap_or(ThemeKind::Dark);
-    let depth = settings.color.and_then(ColorArg::depth).unwrap_or_else(|| ColourDepth::detect(variable));
-    let glyphs = settings.glyphs.unwrap_or(GlyphChoice::Auto).resolve(variable);
-    let mouse = if settings.mouse == Some(Toggle::Off) { MouseCapture::Off } else { MouseCapture::On };
-    Ok(Appearance {
-        theme: Theme::new(kind, depth),
-        backdrop,
-        glyphs,
+    let color = flags.color.or(saved.get("color"));
+    let depth = color.and_then(ColorArg::depth).unwrap_or_else(|| ColourDepth::detect(variable));
+    let glyphs = flags.glyphs.or(saved.get("glyphs")).unwrap_or(GlyphChoice::Auto).resolve(variable);
+    let is_mouse_off = flags.no_mouse || flags.mouse.or(saved.get("mouse")) == Some(Toggle::Off);
+    let mouse = if is_mouse_off { MouseCapture::Off } else { MouseCapture::On };
+    let options = UiOptions {
+        big: saved.get("big").unwrap_or_default(),
+        remote: saved.get("remote").unwrap_or_default(),
+        motion: saved.get("motion").unwrap_or_default(),
         mouse,
-        options: UiOptions {
-            big: settings.big.unwrap_or_default(),
-            remote: settings.remote.unwrap_or_default(),
-            motion: settings.motion.unwrap_or_default(),
-            mouse,
-            cast: settings.cast.unwrap_or_default(),
-            ..UiOptions::default()
-        },
-    })
+        cast: saved.get("cast").unwrap_or_default(),
+        ..UiOptions::default()
+    };
+    Ok(Appearance { theme: Theme::new(kind, depth), backdrop, glyphs, mouse, options })
 }

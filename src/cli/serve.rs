@@ -1,13 +1,18 @@
 //! `laggard serve PRESET [ADDR]`: runs a cluster in real time and answers HTTP until it is interrupted.
 
-use std::{io, net::SocketAddr, sync::Arc, thread};
+use std::{
+    io,
+    net::{SocketAddr, TcpListener},
+    sync::Arc,
+    thread,
+};
 
 use serde::{Deserialize, Serialize};
 
 use super::{
     args::ServeArgs,
     given::load,
-    output::{CliResult, ConsoleOutput, failure},
+    output::{CliResult, failure, flush, print, print_error},
 };
 use crate::{
     base::Seed,
@@ -23,18 +28,28 @@ use crate::{
 
 /// The address and the codes in a journal. A resumed server takes them again, so that its clients find it.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct ServerState {
-    pub(super) address: SocketAddr,
-    pub(super) codes: Option<AccessCodes>,
+struct ServerState {
+    address: SocketAddr,
+    codes: Option<AccessCodes>,
 }
+
+/// For an empty cluster behind a screen or a server that shows something else.
+pub(super) const PLACEHOLDER_OPTIONS: LaboratoryOptions = LaboratoryOptions {
+    seed: Seed(0),
+    first_stale_read: StaleReadAction::Ignore,
+    clock: ClockState::Running,
+};
+
+/// An open port, and how others reach it.
+pub(super) type OpenPort = (TcpListener, Arc<ServerInfo>);
 
 /// A session to continue, and its journal.
 type ResumedSession = (Arc<SavedRun>, JournalFile);
 
-pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> CliResult {
+pub(super) fn serve(args: &ServeArgs) -> CliResult {
     crate::system::survive_file_size_limit();
-    let folder = JournalFolder::of_user(|name| std::env::var_os(name));
-    let (scenario, resumed) = find_run(args, folder.as_ref(), out)?;
+    let folder = JournalFolder::of_user();
+    let (scenario, resumed) = find_run(args, folder.as_ref())?;
     let earlier: Option<ServerState> = resumed.as_ref().and_then(|(run, _)| run.state(StatePart::Server));
     let address = args.address.or(earlier.as_ref().map(|earlier| earlier.address));
     let address = address.map_or_else(|| serve::parse_address(""), Ok)?;
@@ -47,20 +62,18 @@ pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> CliResult {
     let (seed, first_stale_read) = (args.seed.map_or(scenario.seed, Seed), StaleReadAction::Ignore);
     let class = Arc::<Classroom>::default();
     let journal = JournalWriter::new(folder, Arc::clone(&class));
+    let server = Arc::new(server);
+    let port = (listener, Arc::clone(&server));
     let serving = async {
         let start = LaboratoryOptions { seed, first_stale_read, clock };
-        let handle = spawn_cluster(Arc::clone(&scenario), start, journal)?;
-        handle.keep_state(
-            StatePart::Server,
-            &ServerState { address: listener.local_addr()?, codes: server.codes.clone() },
-        );
+        let handle = spawn_cluster(Arc::clone(&scenario), start, journal, &port)?;
         if let Some(session) = resumed {
-            resume(&handle, session, &server, out).await;
+            resume(&handle, session, &server).await;
         }
-        out.print(&format!("{}: {}\n", scenario.title, super::admin_code::startup_text(&server)));
-        out.flush();
+        print(&format!("{}: {}\n", scenario.title, super::admin_code::startup_text(&server)));
+        flush();
         tokio::spawn(print_journal_failures(handle.clone()));
-        serve::run((listener, Arc::new(server)), handle, class).await
+        serve::run(port, handle, class).await
     };
     Ok(runtime().and_then(|network| network.block_on(serving)).map_or_else(|error| failure(&error), |()| 0))
 }
@@ -69,15 +82,14 @@ pub(super) fn serve(args: &ServeArgs, out: &mut ConsoleOutput) -> CliResult {
 fn find_run(
     args: &ServeArgs,
     folder: Option<&JournalFolder>,
-    out: &mut ConsoleOutput,
 ) -> CliResult<(Arc<Scenario>, Option<ResumedSession>)> {
-    let named = args.preset.as_ref().map(|preset| load(preset, out)).transpose()?;
+    let named = args.preset.as_ref().map(|preset| load(preset)).transpose()?;
     let text = named.as_ref().map(|scenario| &*scenario.text);
     let Some(session) = folder.filter(|_| args.resume).and_then(|folder| folder.last_session(text)) else {
         let named =
             named.ok_or("error: there is no session to resume\nhelp: begin one: laggard serve PRESET")?;
         if args.resume {
-            out.error("note: this preset has no session to resume, so a new one begins");
+            print_error("note: this preset has no session to resume, so a new one begins");
         }
         return Ok((named, None));
     };
@@ -89,13 +101,8 @@ fn find_run(
 }
 
 /// Returns when the session is back. Requests wait at the port meanwhile.
-async fn resume(
-    handle: &ActorHandle,
-    (run, file): ResumedSession,
-    server: &ServerInfo,
-    out: &mut ConsoleOutput,
-) {
-    run.damage_warning().into_iter().for_each(|warning| out.error(&format!("warning: {warning}")));
+async fn resume(handle: &ActorHandle, (run, file): ResumedSession, server: &ServerInfo) {
+    run.damage_warning().into_iter().for_each(|warning| print_error(&format!("warning: {warning}")));
     handle.resume(Arc::clone(&run), file);
     let mut snapshots = handle.snapshots.clone();
     let back =
@@ -104,7 +111,7 @@ async fn resume(
     if let Some(why) = message
         && why.is_error()
     {
-        out.error(&format!("warning: {why}"));
+        print_error(&format!("warning: {why}"));
     }
     if server.clock == ClockMode::WallClock {
         drop(handle.requests.send(LaboratoryRequest::Play));
@@ -116,23 +123,40 @@ async fn print_journal_failures(mut handle: ActorHandle) {
     while handle.snapshots.changed().await.is_ok() {
         let failure = handle.snapshots.borrow().journal_failure.clone();
         if let Some(failure) = failure.filter(|failure| !printed.contains(failure)) {
-            ConsoleOutput::default().error(&format!("warning: {failure}"));
+            print_error(&format!("warning: {failure}"));
             printed.push(failure);
         }
     }
 }
 
+/// Starts the cluster and the network on threads of their own, so a terminal that takes no output stops neither.
+pub(super) fn spawn_server(
+    scenario: Arc<Scenario>,
+    start: LaboratoryOptions,
+    folder: Option<JournalFolder>,
+    port: OpenPort,
+    class: Arc<Classroom>,
+) -> io::Result<ActorHandle> {
+    let handle = spawn_cluster(scenario, start, JournalWriter::new(folder, Arc::clone(&class)), &port)?;
+    let (answers, network) = (serve::run(port, handle.clone(), class), runtime()?);
+    thread::Builder::new().name("network".into()).spawn(move || network.block_on(answers))?;
+    Ok(handle)
+}
+
 /// Starts the actor on a thread of its own: the cluster waits neither for the network nor for a screen.
-pub(super) fn spawn_cluster(
+fn spawn_cluster(
     scenario: Arc<Scenario>,
     start: LaboratoryOptions,
     journal: JournalWriter,
+    (listener, server): &OpenPort,
 ) -> io::Result<ActorHandle> {
+    let state = ServerState { address: listener.local_addr()?, codes: server.codes.clone() };
     let (started, handle) = std::sync::mpsc::channel();
     let run = move || {
         let cluster = runtime()?;
         let _here = cluster.enter();
         let (handle, task) = spawn_with_journal(scenario, start, journal);
+        handle.keep_state(StatePart::Server, &state);
         drop(started.send(handle));
         cluster.block_on(task).map_err(io::Error::other)
     };

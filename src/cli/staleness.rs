@@ -9,12 +9,11 @@ use crate::{
     latencies::{BucketPosition, Measurement, OptionSyntax, PUBLISHED_FITS},
     scenario::{Scenario, problem::quoted},
     sim::Simulation,
-    system::IS_WEB_PAGE,
 };
 
 use super::{
     given::{apply_changes, load},
-    output::{CliResult, ConsoleOutput},
+    output::{CliResult, write_output},
     staleness_args::StalenessArgs,
     staleness_report::{QuorumRow, StalenessReport},
     staleness_trials::TrialPlan,
@@ -28,10 +27,7 @@ const PRESET_RUN_BUDGET: u32 = 50_000;
 const MAX_DEFAULT_RUNS: u32 = 10_000;
 const MAX_WAITS: usize = 100;
 
-pub(super) fn staleness(args: &StalenessArgs, out: &mut ConsoleOutput) -> CliResult {
-    if IS_WEB_PAGE {
-        return Err("error: `laggard staleness` needs the installed program".into());
-    }
+pub(super) fn staleness(args: &StalenessArgs) -> CliResult {
     if args.after.len() > MAX_WAITS {
         return Err(format!("error: --after takes at most {MAX_WAITS} times"));
     }
@@ -41,7 +37,7 @@ pub(super) fn staleness(args: &StalenessArgs, out: &mut ConsoleOutput) -> CliRes
         threads: thread_count(args.threads).get(),
     };
     let report = match (&args.preset, &args.file) {
-        (Some(preset), _) => from_preset(&apply_changes(load(preset, out)?, &args.set)?, args, plan)?,
+        (Some(preset), _) => from_preset(&apply_changes(load(preset)?, &args.set)?, args, plan)?,
         (_, Some(file)) => from_file(file, args, plan)?,
         _ => {
             let fit = PUBLISHED_FITS.iter().find(|fit| Some(fit.name) == args.fit.as_deref());
@@ -50,7 +46,7 @@ pub(super) fn staleness(args: &StalenessArgs, out: &mut ConsoleOutput) -> CliRes
             StalenessReport { sources: vec![format!("{}: {}", fit.name, fit.about)], ..report }
         }
     };
-    out.write_output(&if args.json { format!("{}\n", report.to_json()) } else { report.to_text() }, None)
+    write_output(&if args.json { format!("{}\n", report.to_json()) } else { report.to_text() }, None)
 }
 
 /// The pairs of R and W in the table: all up to N = 4, and beyond that those of 1, 2, a majority and N.
@@ -107,15 +103,16 @@ fn round_waits(longest: SimDuration) -> Vec<SimDuration> {
 
 /// Runs the model once for each reading that the file leaves open: how a round trip divides, and where values lie in a bucket.
 fn from_file(file: &Path, args: &StalenessArgs, plan: TrialPlan) -> CliResult<StalenessReport> {
-    let mut measured: Vec<(String, Measurement)> = Vec::new();
+    let (mut measured, mut sources) = (Vec::new(), Vec::new());
     for path in [Some(file), args.back.as_deref().filter(|back| *back != file)].into_iter().flatten() {
-        let name = path.to_string_lossy().into_owned();
+        let name = path.to_string_lossy();
         let opened = Measurement::open(path, args.unit, args.series.as_deref());
         let opened =
             opened.map_err(|error| format!("error: {}", error.describe(&name, OptionSyntax::Flags)))?;
-        measured.push((name, opened));
+        sources.push(format!("{}: {}", quoted(&name), opened.summary().join(", ")));
+        measured.push(opened);
     }
-    let (there, back) = (&measured[0].1.series, &measured[measured.len() - 1].1.series);
+    let (there, back) = (&measured[0].series, &measured[measured.len() - 1].series);
     let (splits, mut notes) = round_trip_splits(args);
     let mut positions = vec![BucketPosition::Spread];
     if there.has_wide_buckets() || back.has_wide_buckets() {
@@ -131,17 +128,8 @@ fn from_file(file: &Path, args: &StalenessArgs, plan: TrialPlan) -> CliResult<St
     let models = positions.iter().flat_map(|position| splits.iter().map(|shares| model(*position, shares)));
     let report = from_models(&models.collect::<Vec<_>>(), args, plan)?;
     notes.push("The max is not the worst case: a file misses outages. No trial goes beyond it.".into());
-    notes.extend(measured.iter().flat_map(|(_, measurement)| measurement.series.notes.clone()));
-    let source = |(name, measurement): &(String, Measurement)| {
-        format!("{}: {}", quoted(name), measurement.summary().join(", "))
-    };
-    let sources = measured.iter().map(source).collect();
-    Ok(StalenessReport {
-        sources,
-        notes,
-        measured: measured.into_iter().map(|(_, it)| it).collect(),
-        ..report
-    })
+    notes.extend(measured.iter().flat_map(|measurement| measurement.series.notes.clone()));
+    Ok(StalenessReport { sources, measured, notes, ..report })
 }
 
 /// The shares of the measured times that the way there and the way back take, and sentences that say so.
@@ -188,10 +176,8 @@ fn from_preset(
         let mut changed = Scenario::clone(scenario);
         (changed.settings.read_level, changed.settings.write_level) = (level(sizes.read), level(sizes.write));
         let simulation = Simulation::new(Arc::new(changed), seed);
-        Ok(QuorumRow {
-            sizes,
-            readings: vec![plan.run_coordinators(&CoordinatorModel::of(&simulation, key)?)?],
-        })
+        let model = CoordinatorModel::of(&simulation, key)?;
+        Ok(QuorumRow { sizes, readings: vec![plan.run_coordinators(&model)?] })
     };
     let rows =
         listed_quorums(model.copies()).into_iter().map(row).collect::<Result<_, &str>>().map_err(refuse)?;

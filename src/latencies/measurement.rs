@@ -1,15 +1,11 @@
 //! Opens a file of latencies and takes one series from it. Asks for what the file cannot say.
 
-use std::{
-    fs::File,
-    io::{self, Read},
-    path::Path,
-};
+use std::path::Path;
 
 use crate::{
     base::SimDuration,
     scenario::{file::LatencyUnit, problem::quoted},
-    system::describe_io_error,
+    system::{describe_io_error, read_limited},
 };
 
 use super::{
@@ -18,7 +14,7 @@ use super::{
     tool_output::WITHOUT_QUEUE,
 };
 
-const MAX_FILE_MIB: u64 = 32;
+const MAX_FILE_MIB: usize = 32;
 /// A longer latency is taken for a mistake in the unit.
 const MAX_LATENCY: SimDuration = SimDuration::secs(24 * 60 * 60);
 const MAX_LISTED_SERIES: usize = 20;
@@ -76,16 +72,9 @@ pub fn parse_unit(word: &str) -> Result<LatencyUnit, &'static str> {
 impl Measurement {
     /// Reads the file at `path`; `-` is standard input. `series` is a name, or a part of only one name.
     pub fn open(path: &Path, unit: Option<LatencyUnit>, series: Option<&str>) -> Result<Self, LatencyError> {
-        let mut bytes = Vec::new();
-        let mut read = |from: &mut dyn Read| from.take((MAX_FILE_MIB << 20) + 1).read_to_end(&mut bytes);
-        let read = if path == Path::new("-") {
-            read(&mut io::stdin())
-        } else {
-            File::open(path).and_then(|mut file| read(&mut file))
-        };
-        if read.map_err(|error| LatencyError::Unreadable(describe_io_error(&error)))? as u64
-            > MAX_FILE_MIB << 20
-        {
+        let bytes = read_limited(path, MAX_FILE_MIB << 20);
+        let bytes = bytes.map_err(|error| LatencyError::Unreadable(describe_io_error(&error)))?;
+        if bytes.len() > MAX_FILE_MIB << 20 {
             return Err(LatencyError::Unreadable(format!("it has more than {MAX_FILE_MIB} MiB")));
         }
         Self::parse(String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}'), unit, series)
@@ -102,13 +91,11 @@ impl Measurement {
                 return Err(LatencyError::Refused { format, why, instead });
             }
         };
-        let mut all = read(text).map_err(|why| LatencyError::Damaged { format, why })?;
+        let damaged = |why| LatencyError::Damaged { format, why };
+        let mut all = read(text).map_err(damaged)?;
         all.retain(|series| !series.buckets.is_empty());
         if all.is_empty() {
-            return Err(LatencyError::Damaged {
-                format,
-                why: "it holds no distribution of latencies".into(),
-            });
+            return Err(damaged("it holds no distribution of latencies".into()));
         }
         let mut series = choose_series(all, series)?;
         convert_to_nanos(&mut series, unit)?;
@@ -198,49 +185,38 @@ impl LatencyError {
             OptionSyntax::Flags => format!("--{name} {value}"),
             OptionSyntax::Yaml => format!("{name}: {value}"),
         };
-        let (message, help) = match self {
-            Self::Unreadable(why) => return format!("{file} cannot be read: {why}"),
-            Self::UnknownFormat => {
-                (format!("{file} is in no known format of latencies"), ANY_TOOL.to_owned())
-            }
+        let series = option("series", "NAME");
+        match self {
+            Self::Unreadable(why) => format!("{file} cannot be read: {why}"),
+            Self::UnknownFormat => format!("{file} is in no known format of latencies\nhelp: {ANY_TOOL}"),
             Self::Refused { format, why, instead } => {
-                (format!("{file} looks like {format}: {why}"), format!("use {instead}"))
+                format!("{file} looks like {format}: {why}\nhelp: use {instead}")
             }
             Self::Damaged { format, why } => {
-                (format!("{file} looks like {format}, but {why}"), ANY_TOOL.to_owned())
+                format!("{file} looks like {format}, but {why}\nhelp: {ANY_TOOL}")
             }
-            Self::SeriesUnclear(names) if names.iter().all(String::is_empty) => (
-                format!("{file} has one series, without a name"),
-                format!("leave out `{}`", option("series", "NAME")),
-            ),
+            Self::SeriesUnclear(names) if names.iter().all(String::is_empty) => {
+                format!("{file} has one series, without a name\nhelp: leave out `{series}`")
+            }
             Self::SeriesUnclear(names) => {
-                let mut lines =
-                    vec![format!("choose with `{}`; a part of the name is enough", option("series", "NAME"))];
+                let mut lines = vec![format!("choose with `{series}`; a part of the name is enough")];
                 lines.extend(names.iter().take(MAX_LISTED_SERIES).map(|name| printable(name)));
                 let more = names.len().saturating_sub(MAX_LISTED_SERIES);
                 lines.extend((more > 0).then(|| format!("and {more} more")));
-                (format!("which series of {file} is meant?"), lines.join("\n  "))
+                format!("which series of {file} is meant?\nhelp: {}", lines.join("\n  "))
             }
             Self::UnitMissing(median) => {
-                let choice = |(_, word, nanos): (LatencyUnit, &str, f64)| {
-                    format!(
-                        "\n  {:<10} {}",
-                        option("unit", word),
-                        SimDuration::from_nanos_f64(median * nanos)
-                    )
-                };
-                (
-                    format!("{file} does not name its unit"),
-                    format!("say which; the median is then:{}", UNITS.map(choice).concat()),
+                let choices = UNITS.map(|(_, word, nanos)| {
+                    let median = SimDuration::from_nanos_f64(median * nanos);
+                    format!("\n  {:<10} {median}", option("unit", word))
+                });
+                format!(
+                    "{file} does not name its unit\nhelp: say which; the median is then:{}",
+                    choices.concat()
                 )
             }
-            Self::UnitDiffers(word) => {
-                (format!("the unit of {file} is {word}"), "give no other unit".to_owned())
-            }
-            Self::TooLong => {
-                (format!("{file} has latencies of more than a day"), "is the unit right?".to_owned())
-            }
-        };
-        format!("{message}\nhelp: {help}")
+            Self::UnitDiffers(word) => format!("the unit of {file} is {word}\nhelp: give no other unit"),
+            Self::TooLong => format!("{file} has latencies of more than a day\nhelp: is the unit right?"),
+        }
     }
 }

@@ -1,10 +1,8 @@
 //! `GET /history`: every operation and fault up to now, in the formats of `laggard export`. The server replays the session for
 //! it, beside the running one.
 
-use std::sync::Arc;
-
 use axum::{
-    extract::{Query, State, rejection::QueryRejection},
+    extract::{Query, rejection::QueryRejection},
     http::{StatusCode, header},
     response::IntoResponse as _,
 };
@@ -13,7 +11,7 @@ use tokio::task::spawn_blocking;
 
 use super::{
     problem::{HttpError, HttpResult},
-    service::ClusterService,
+    service::ServiceState,
 };
 use crate::export::{ExportError, ExportFormat, ExportedRun};
 
@@ -27,7 +25,7 @@ pub(super) struct HistoryQuery {
 }
 
 pub(super) async fn history(
-    State(service): State<Arc<ClusterService>>,
+    service: ServiceState,
     query: Result<Query<HistoryQuery>, QueryRejection>,
 ) -> HttpResult {
     let Query(HistoryQuery { format, key }) = query.map_err(|_| {
@@ -53,23 +51,20 @@ pub(super) async fn history(
 
 impl From<ExportError> for HttpError {
     fn from(error: ExportError) -> Self {
-        let (status, detail, advice) = match error {
-            ExportError::NoSuchKey(keys) => (
-                StatusCode::NOT_FOUND,
-                "The cluster has no such key.".to_owned(),
-                format!("There are: {}.", keys.join(", ")),
-            ),
-            ExportError::Unmodelled(why) => (
-                StatusCode::CONFLICT,
-                format!("This run has no EDN: {why}."),
-                "Ask for another key (?key=NAME), or for format=json, which says everything.".to_owned(),
-            ),
-            ExportError::CannotReplay(why) => (
-                StatusCode::CONFLICT,
-                format!("The session is too long to be run again: {why}."),
-                "Record what your own program does; GET /events tells what happens from now on.".to_owned(),
-            ),
-        };
-        Self::new(status, detail, advice)
+        match error {
+            ExportError::NoSuchKey(keys) => {
+                let advice = format!("There are: {}.", keys.join(", "));
+                Self::new(StatusCode::NOT_FOUND, "The cluster has no such key.", advice)
+            }
+            ExportError::Unmodelled(why) => {
+                let advice = "Ask for another key (?key=NAME), or for format=json, which says everything.";
+                Self::new(StatusCode::CONFLICT, format!("This run has no EDN: {why}."), advice)
+            }
+            ExportError::CannotReplay(why) => {
+                let detail = format!("The session is too long to be run again: {why}.");
+                let advice = "Record what your own program does; GET /events tells what happens from now on.";
+                Self::new(StatusCode::CONFLICT, detail, advice)
+            }
+        }
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use axum::{
-    extract::{FromRequestParts, Path},
+    extract::{FromRequestParts as _, Path},
     http::{StatusCode, header, request::Parts},
     response::{IntoResponse, Response},
 };
@@ -13,6 +13,7 @@ use serde_json::{Map, Value as Json};
 use super::problem::{HttpError, HttpResult};
 use crate::{
     data::{CrdtUpdate, Value, Version},
+    export::value_json,
     scenario::{file::Literal, limits::MAX_AMOUNT},
 };
 
@@ -85,12 +86,10 @@ pub(super) const MAX_BODY: usize = 4_096;
 /// Profiles have addresses below this path.
 const USERS_PATH: &str = "/users/";
 
-impl<S: Send + Sync> FromRequestParts<S> for Resource {
-    type Rejection = HttpError;
-
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> HttpResult<Self> {
+impl Resource {
+    pub(super) async fn of(parts: &mut Parts) -> HttpResult<Self> {
         let is_profile = parts.uri.path().starts_with(USERS_PATH);
-        let Path(name) = Path::<String>::from_request_parts(parts, state).await.map_err(|_| {
+        let Path(name) = Path::<String>::from_request_parts(parts, &()).await.map_err(|_| {
             HttpError::bad_request("That name is no text.", "Write it in UTF-8, percent-encoded.")
         })?;
         Ok(if is_profile {
@@ -99,9 +98,7 @@ impl<S: Send + Sync> FromRequestParts<S> for Resource {
             Self { key: name, format: ValueFormat::Plain }
         })
     }
-}
 
-impl Resource {
     /// The value in the body of a PUT.
     pub(super) fn parse_value(&self, body: &[u8]) -> HttpResult<Value> {
         match self.format {
@@ -145,7 +142,7 @@ impl Resource {
     pub(super) fn to_response(&self, versions: &[Arc<Version>]) -> HttpResult {
         let json = |value: &Value| match self.format {
             ValueFormat::Object => value_to_object(value).map(Json::Object),
-            ValueFormat::Plain => Ok(as_json(value)),
+            ValueFormat::Plain => Ok(value_json(value)),
         };
         match live_values(versions).as_slice() {
             [] => Err(HttpError::new(
@@ -173,16 +170,6 @@ pub(crate) fn json_response(json: &Json) -> Response {
 
 fn live_values(versions: &[Arc<Version>]) -> Vec<&Value> {
     versions.iter().map(|version| &version.value).filter(|value| !value.is_tombstone()).collect()
-}
-
-pub(super) fn as_json(value: &Value) -> Json {
-    match value {
-        Value::Number(number) => (*number).into(),
-        Value::Text(text) => (**text).into(),
-        Value::Set(elements) => elements.iter().map(as_json).collect(),
-        // No read returns these.
-        Value::Update(_) | Value::Tombstone => Json::Null,
-    }
 }
 
 /// The position of a syntax error, as the end of a sentence. Empty for valid JSON of another shape, for which serde's message

@@ -7,7 +7,7 @@ use std::{
 };
 
 use axum::{
-    extract::{FromRequestParts, Query},
+    extract::{Query, State},
     http::{HeaderMap, HeaderName, StatusCode, request::Parts},
 };
 use serde::Deserialize;
@@ -29,7 +29,7 @@ use crate::{
         CausalContext, ClientSpec, Command, ConsistencyLevel, GuaranteeFallback, KeyOperation, OperationKind,
         ReadConsistency, RoutingPolicy, SessionGuarantee,
     },
-    base::{ClientId, NodeId, SimDuration},
+    base::{ClientId, NodeId},
     check::run_history::RunOperation,
     classroom::{
         participants::{Classroom, HttpSession, Participant, ParticipantClients, PlaceKind},
@@ -45,7 +45,7 @@ use crate::{
 
 #[derive(Debug)]
 pub(crate) struct ClusterService {
-    handle: ActorHandle,
+    pub(super) handle: ActorHandle,
     pub(super) clock_mode: ClockMode,
     pub(crate) class: Arc<Classroom>,
     pub(crate) copy_operations: CopyOperations,
@@ -59,6 +59,9 @@ pub(crate) struct ClusterService {
     /// Shared texts, because the log has each of them thousands of times.
     command_sources: [CommandSource; 5],
 }
+
+/// The service as an argument of a handler.
+pub(crate) type ServiceState = State<Arc<ClusterService>>;
 
 /// The query of a request for a key.
 #[derive(Debug, Deserialize)]
@@ -77,7 +80,7 @@ pub(crate) struct RequestContext {
     participant: Option<Arc<ParticipantClients>>,
     /// As in [`StudentAddress`].
     address: Option<IpAddr>,
-    at: Option<NodeId>,
+    pub(super) at: Option<NodeId>,
     level: Option<ConsistencyLevel>,
     /// Real time that the caller waits, also for a paused clock.
     max_wait: Option<Duration>,
@@ -217,11 +220,6 @@ impl ClusterService {
         Ok(CompletedOperation { operation, headers, place: OperationPlace::Copy })
     }
 
-    /// Runs commands as the keys of the screen do.
-    pub(super) async fn execute(&self, commands: Vec<Command>) -> HttpResult<()> {
-        Ok(self.handle.command(commands, CommandSource::Key("POST".into())).await?)
-    }
-
     /// Removes a former participant's client. While the screen shows the past the client stays, until another
     /// participant takes its name.
     pub(crate) async fn remove_client(&self, participant: &Participant) {
@@ -240,16 +238,7 @@ impl ClusterService {
         }
     }
 
-    /// Advances the clock of `laggard serve --when-asked`.
-    pub(super) async fn wait(&self, span: SimDuration) -> HttpResult<()> {
-        if self.clock_mode == ClockMode::WallClock {
-            let advice = "Wait, or serve the cluster with --when-asked.";
-            return Err(HttpError::new(StatusCode::CONFLICT, "Time passes by itself here.", advice));
-        }
-        Ok(self.handle.clone().wait(span).await?)
-    }
-
-    fn request_context(&self, parts: &Parts) -> HttpResult<RequestContext> {
+    pub(crate) fn request_context(&self, parts: &Parts) -> HttpResult<RequestContext> {
         let Ok(Query(options)) = Query::<RequestOptions>::try_from_uri(&parts.uri) else {
             let advice = "There are client=NAME, at=REPLICA and level=LEVEL, joined by &.";
             return Err(HttpError::bad_request("The server does not know this query.", advice));
@@ -300,11 +289,6 @@ impl ClusterService {
 }
 
 impl RequestContext {
-    /// The same request to a certain replica.
-    pub(super) fn with_replica(self, at: Option<NodeId>) -> Self {
-        Self { at, ..self }
-    }
-
     /// The same request as a read of the leader's version, unless it names a replica or a level of its own.
     pub(super) fn at_leader(self, view: &ClusterView) -> Self {
         let strong = ConsistencyLevel::Fresh(ReadConsistency::Strong);
@@ -319,14 +303,6 @@ impl RequestContext {
     /// The context of a write that names none.
     pub(super) fn causal_context(&self) -> CausalContext {
         if *self.client.name == *ANYONE { CausalContext::None } else { CausalContext::Last }
-    }
-}
-
-impl FromRequestParts<Arc<ClusterService>> for RequestContext {
-    type Rejection = HttpError;
-
-    async fn from_request_parts(parts: &mut Parts, service: &Arc<ClusterService>) -> HttpResult<Self> {
-        service.request_context(parts)
     }
 }
 

@@ -1,13 +1,12 @@
 //! The page on a phone and what it asks: join and leave, read and write, vote, and a stream of changes. The speaker's notes
 //! have a page, too.
 
-use std::{convert::Infallible, sync::Arc};
+use std::convert::Infallible;
 
 use axum::{
     Extension,
     body::Bytes,
-    extract::State,
-    http::{HeaderMap, StatusCode, header},
+    http::{HeaderMap, StatusCode, header, request::Parts},
     response::{
         IntoResponse as _, Response,
         sse::{Event, KeepAlive, Sse},
@@ -24,7 +23,7 @@ use super::{
 };
 use crate::{
     action::KeyOperation,
-    classroom::speaker_notes::SpeakerNotes,
+    classroom::speaker_notes::speaker_notes,
     data::ValueKind,
     lab::format_typed,
     scenario::file::PhoneAccess,
@@ -33,7 +32,7 @@ use crate::{
         admission,
         problem::{HttpError, HttpResult},
         resource::{json_error_text, json_response},
-        service::{ClusterService, CompletedOperation, OperationPlace, RequestContext},
+        service::{CompletedOperation, OperationPlace, ServiceState},
     },
     terminal::svg::escape_xml,
 };
@@ -61,10 +60,10 @@ pub(crate) async fn page() -> HttpResult {
 }
 
 /// Only the teacher's code opens this page.
-pub(crate) async fn notes(State(service): State<Arc<ClusterService>>) -> Response {
+pub(crate) async fn notes(service: ServiceState) -> Response {
     let snapshot = service.snapshot();
     let title = escape_xml(&snapshot.scenario.title);
-    let rows = SpeakerNotes::of(&snapshot.scenario, snapshot.script.next).rows();
+    let rows = speaker_notes(&snapshot.scenario, snapshot.script.next);
     let rows: Vec<String> =
         rows.iter().map(|(label, text)| format!("<dt>{label}<dd>{}", escape_xml(text))).collect();
     let policy = "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
@@ -95,7 +94,7 @@ pub(crate) struct JoinRequest {
 
 /// Adds a participant. A phone that has joined already keeps its name.
 pub(crate) async fn join(
-    State(service): State<Arc<ClusterService>>,
+    service: ServiceState,
     Extension(address): Extension<StudentAddress>,
     headers: HeaderMap,
     body: Bytes,
@@ -111,7 +110,7 @@ pub(crate) async fn join(
 }
 
 /// Removes the participant and its client: name and place are free again.
-pub(crate) async fn leave(State(service): State<Arc<ClusterService>>, headers: HeaderMap) -> HttpResult {
+pub(crate) async fn leave(service: ServiceState, headers: HeaderMap) -> HttpResult {
     let participant = require_participant(&service.class, &headers)?;
     service.class.leave(&participant.token);
     service.remove_client(&participant).await;
@@ -127,11 +126,7 @@ pub(crate) struct VoteRequest {
     choice: usize,
 }
 
-pub(crate) async fn vote(
-    State(service): State<Arc<ClusterService>>,
-    headers: HeaderMap,
-    body: Bytes,
-) -> HttpResult {
+pub(crate) async fn vote(service: ServiceState, headers: HeaderMap, body: Bytes) -> HttpResult {
     let VoteRequest { choice } = parse_body(&body, r#"{"choice": 0}"#)?;
     let participant = require_participant(&service.class, &headers)?;
     if service.class.vote(&participant.token, choice) {
@@ -155,14 +150,10 @@ pub(crate) struct OperationRequest {
 }
 
 /// Reads or writes the key on the screen, or the participant's own.
-pub(crate) async fn read_or_write(
-    State(service): State<Arc<ClusterService>>,
-    headers: HeaderMap,
-    request: RequestContext,
-    body: Bytes,
-) -> HttpResult {
+pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Bytes) -> HttpResult {
+    let request = service.request_context(&parts)?;
     let OperationRequest { write, own } = parse_body(&body, r#"{"write": "green"}, or {} to read"#)?;
-    let participant = require_participant(&service.class, &headers)?;
+    let participant = require_participant(&service.class, &parts.headers)?;
     let (snapshot, class) = (service.snapshot(), service.class.state());
     let is_own_key = own || (write.is_some() && snapshot.script.phones == PhoneAccess::OwnKey);
     let shown = snapshot.key_or_focus(&class.screen.key);
@@ -210,7 +201,7 @@ fn parse_body<T: DeserializeOwned>(body: &[u8], example: &str) -> Result<T, Http
 
 /// Sends a phone's state whenever it changes. A vote changes the state of its own phone only.
 pub(crate) async fn follow(
-    State(service): State<Arc<ClusterService>>,
+    service: ServiceState,
     headers: HeaderMap,
 ) -> Sse<impl Stream<Item = Result<Event, Infallible>>> {
     let token = cookie(&headers, TOKEN_COOKIE).map(str::to_owned);

@@ -4,16 +4,14 @@
 use std::{num::NonZeroUsize, sync::Arc};
 
 use crate::{
-    base::Seed,
     check::linear::{Budget, HistoryVerdict, OverallVerdict},
     cli::{
         args::AppearanceArgs,
-        output::{CliResult, ConsoleOutput},
+        output::{CliResult, print_error},
         screen,
-        serve::runtime,
-        settings::ScreenConfig,
+        serve::{PLACEHOLDER_OPTIONS, runtime},
     },
-    lab::{ClockState, LaboratoryOptions, LaboratoryRequest, StaleReadAction, spawn},
+    lab::{LaboratoryRequest, spawn},
     scenario::Scenario,
     terminal::guard::{EnterError, TerminalGuard},
     tui::{
@@ -31,9 +29,8 @@ pub(super) fn run(
     budget: Budget,
     threads: NonZeroUsize,
     look: &AppearanceArgs,
-    out: &mut ConsoleOutput,
 ) -> CliResult {
-    let appearance = screen::resolve_appearance(ScreenConfig::from_appearance(look))?;
+    let appearance = screen::resolve_appearance(look)?;
     // Sorts the operations before the screen takes the terminal.
     let viewer = HistoryViewer::new(imported, budget);
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| {
@@ -46,12 +43,7 @@ pub(super) fn run(
     })?;
     let result = runtime().and_then(|runtime| {
         runtime.block_on(async {
-            let start = LaboratoryOptions {
-                seed: Seed(0),
-                first_stale_read: StaleReadAction::Ignore,
-                clock: ClockState::Running,
-            };
-            let (handle, _task) = spawn(Arc::new(Scenario::with_replicas(1)), start);
+            let (handle, _task) = spawn(Arc::new(Scenario::with_replicas(1)), PLACEHOLDER_OPTIONS);
             let requests = handle.requests.clone();
             // Requests a new frame for the verdict. After the user has left the screen nobody receives it.
             let verdicts = viewer.judge(threads, move || drop(requests.send(LaboratoryRequest::Frame)))?;
@@ -67,7 +59,7 @@ pub(super) fn run(
     if ended != 0 {
         return Ok(ended);
     } else if verdict.is_none() {
-        out.error("left before every key was judged: the verdict is unknown");
+        print_error("left before every key was judged: the verdict is unknown");
     }
     Ok(verdict_exit_code(verdict.unwrap_or(OverallVerdict::Unknown)))
 }
