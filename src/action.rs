@@ -11,6 +11,7 @@ mod operation_kind;
 mod promotion;
 mod protocol;
 mod settings;
+mod shared_operation;
 mod variant_name;
 
 pub use crate::protocol::{
@@ -32,8 +33,8 @@ pub use crate::protocol::{
 pub use client::{ClientChange, ClientPolicy, GuaranteeFallback, RoutingPolicy, SessionMechanism};
 pub use client_spec::ClientSpec;
 pub use command::{
-    CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault, SharedOperation,
-    WorkloadSwitch, WritePrecondition,
+    CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault, WorkloadSwitch,
+    WritePrecondition,
 };
 pub use condition::{
     Condition, CountRange, ExpectedOutcome, HistoryModel, OperationCondition, ReadCondition,
@@ -48,3 +49,4 @@ pub use protocol::{
     protocol_options::{EnumOption, Protocol, ProtocolOption, ProtocolOptions},
 };
 pub use settings::{ClusterSettings, ReplicationFactor, SettingChange, WritePropagation};
+pub use shared_operation::SharedOperation;

@@ -120,47 +120,6 @@ pub enum KeyOperation {
     Update(CrdtUpdate),
 }
 
-/// An operation that facts, requests and histories share. A read needs no allocation and no reference count.
-#[derive(Clone, PartialEq, Eq)]
-pub struct SharedOperation(Option<Arc<KeyOperation>>);
-
-impl From<KeyOperation> for SharedOperation {
-    #[inline]
-    fn from(operation: KeyOperation) -> Self {
-        Self(if matches!(operation, KeyOperation::Read) { None } else { Some(Arc::new(operation)) })
-    }
-}
-
-impl std::ops::Deref for SharedOperation {
-    type Target = KeyOperation;
-
-    #[inline]
-    fn deref(&self) -> &KeyOperation {
-        self.0.as_deref().unwrap_or(&KeyOperation::Read)
-    }
-}
-
-impl std::fmt::Debug for SharedOperation {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        (**self).fmt(f)
-    }
-}
-
-impl crate::base::Prefetch for SharedOperation {
-    #[inline]
-    fn prefetch(&self) {
-        self.0.prefetch();
-    }
-}
-
-impl SharedOperation {
-    pub const READ: Self = Self(None);
-
-    pub fn is_read(&self) -> bool {
-        self.0.is_none()
-    }
-}
-
 impl KeyOperation {
     pub fn kind(&self) -> OperationKind {
         match self {

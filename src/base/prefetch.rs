@@ -14,10 +14,3 @@ impl<T> Prefetch for Arc<T> {
         std::hint::black_box(Self::strong_count(self));
     }
 }
-
-impl<T: Prefetch> Prefetch for Option<T> {
-    #[inline]
-    fn prefetch(&self) {
-        self.iter().for_each(T::prefetch);
-    }
-}

@@ -18,6 +18,7 @@ pub struct Fact {
     pub kind: EventKind,
 }
 
+// A plain tag is quicker to test. The fields keep their order then, and fit into 48 bytes.
 #[derive(Debug, Clone, PartialEq)]
 #[repr(u8)]
 pub enum EventKind {
@@ -189,3 +190,6 @@ impl<'a> AskedOperation<'a> {
         (is_acknowledged && (*op, *node) == (write.op, write.node)).then_some((write, version))
     }
 }
+
+/// A fact fills one line of the processor's cache.
+const _: () = assert!(size_of::<Fact>() <= 64);

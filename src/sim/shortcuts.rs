@@ -72,10 +72,10 @@ impl Simulation {
     ) {
         let asked = |action| EventKind::Asked { op, client, node, key, level: One, required: 1, action };
         if let KeyOperation::Write { value, context, .. } = &action {
-            self.record_with(|| asked(action.clone().into()));
+            self.record_with(|| asked(SharedOperation::compact(&action)));
             return self.write_at_once((op, cause), (client, node, key), value, context);
         }
-        self.record_with(|| asked(SharedOperation::READ));
+        self.record_with(|| asked(SharedOperation::read()));
         let (replica, session) =
             (&self.nodes[node.index()].replica, &mut self.clients[client.index()].session);
         let found = replica.held(key).clone();

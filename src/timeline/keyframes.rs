@@ -356,10 +356,8 @@ impl FactJournal {
 /// As `clear`, but quicker.
 fn clear_page(page: &mut Vec<Fact>) {
     for fact in &*page {
-        match &fact.kind {
-            EventKind::Asked { action, .. } => action.prefetch(),
-            EventKind::Accepted { version, .. } => version.prefetch(),
-            _ => {}
+        if let EventKind::Accepted { version, .. } = &fact.kind {
+            version.prefetch();
         }
     }
     for fact in page.drain(..) {

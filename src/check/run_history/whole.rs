@@ -126,7 +126,6 @@ impl RunOperation {
     }
 
     pub(super) fn prefetch(&self) {
-        self.act.prefetch();
         self.versions().iter().take(1).for_each(Prefetch::prefetch);
     }
 
