@@ -6,7 +6,6 @@
 
 use std::sync::Arc;
 
-use super::write_record::WriteRecord;
 use crate::{
     base::{NodeId, SimTime},
     check::{WriteOutcome, WriteOutcomeCounts},
@@ -29,11 +28,11 @@ const MAX_RANGES: usize = 64;
 
 impl ForgottenWrites {
     /// Adds an acknowledged write that is not lost.
-    pub(super) fn add_survivor(&mut self, record: &WriteRecord, acked: SimTime) {
+    pub(super) fn add_survivor(&mut self, version: Arc<Version>, acked: SimTime) {
         let (since, steps) = self.survivors.take().map_or((acked, 1), |(since, steps, last)| {
-            (since, steps + u64::from(record.version.context.covers(last.dot)))
+            (since, steps + u64::from(version.context.covers(last.dot)))
         });
-        self.survivors = Some((since, steps, Arc::clone(&record.version)));
+        self.survivors = Some((since, steps, version));
     }
 
     /// Adds the dot of a survivor that lives on in later writes.

@@ -1,6 +1,6 @@
 //! The writes of one key: replicas accept them, they spread, they give way to others, and the ledger forgets them.
 
-use std::sync::Arc;
+use std::{cell::Cell, sync::Arc};
 
 use super::{
     client_history::KeySession,
@@ -429,10 +429,13 @@ impl KeyHistory {
     #[inline(never)]
     fn forget_beyond(&mut self, limit: usize, simulation: &Simulation) {
         // What all replicas have merged into a counter or a set is held for good.
-        let nodes = simulation.node_ids().filter(|_| !self.is_crdt);
-        let mut states: Vec<&KeyState> = nodes.map(|node| simulation.held(node, self.key)).collect();
+        let (key, nodes) = (self.key, simulation.node_ids().filter(|_| !self.is_crdt));
+        let mut states: Vec<&KeyState> = nodes.map(|node| simulation.held(node, key)).collect();
         states.dedup_by_key(|state| state.digest());
-        self.writes.iter().take(limit / 2 + 1).for_each(|record| record.version.prefetch());
+        for WriteRecord { version, .. } in self.writes.iter().take(limit / 2 + 1) {
+            version.prefetch();
+            std::hint::black_box((version.context.is_dated(), version.dot));
+        }
         let may_go = |record: &WriteRecord| {
             record.missing == 0
                 && record.reply != WriteReply::Awaited
@@ -448,39 +451,39 @@ impl KeyHistory {
         let mut too_many_spreading = self.spreading.saturating_sub(MAX_WRITES);
         let mut too_many_settled =
             (self.writes.len() - self.spreading - candidates).saturating_sub(MAX_WRITES);
-        let (mut writes, first_active, mut index) = (std::mem::take(&mut self.writes), self.first_active, 0);
-        writes.retain(|record| {
-            index += 1;
+        let leaving = candidates + too_many_spreading + too_many_settled;
+        let (mut writes, first_active) = (std::mem::take(&mut self.writes), self.first_active);
+        let (index, is_candidate) = (Cell::new(0), Cell::new(false));
+        let goes = |record: &mut WriteRecord| {
+            index.set(index.get() + 1);
+            is_candidate.set(quotas[class(record)] > 0 && may_go(record));
             let excess = if record.missing > 0 { &mut too_many_spreading } else { &mut too_many_settled };
-            let is_candidate = quotas[class(record)] > 0 && may_go(record);
-            quotas[class(record)] -= usize::from(is_candidate);
-            let goes = is_candidate || *excess > 0;
-            if goes {
-                *excess -= usize::from(!is_candidate);
-                self.spreading -= usize::from(record.missing > 0);
-                self.first_active -= usize::from(index <= first_active);
-                self.forgotten.count += 1;
-                if is_candidate || record.loss == LossStatus::Reported {
-                    self.summarize(record);
-                }
+            let quota = if is_candidate.get() { &mut quotas[class(record)] } else { excess };
+            quota.checked_sub(1).map(|left| *quota = left).is_some()
+        };
+        for record in writes.extract_if(.., goes).take(leaving) {
+            self.spreading -= usize::from(record.missing > 0);
+            self.first_active -= usize::from(index.get() <= first_active);
+            self.forgotten.count += 1;
+            if is_candidate.get() || record.loss == LossStatus::Reported {
+                self.summarize(record);
             }
-            !goes
-        });
+        }
         self.writes = writes;
     }
 
     /// Keeps the outcome of a write whose record goes.
-    fn summarize(&mut self, record: &WriteRecord) {
+    fn summarize(&mut self, record: WriteRecord) {
         let Some((_, acked)) = record.acked else { return };
         let is_replaced = record.superseded || self.is_crdt || record.is_purged();
         if !is_replaced || record.loss == LossStatus::Reported && record.missing > 0 {
             return self.forgotten.outcomes.count(record.loss_outcome());
         }
         self.forgotten.outcomes.count(self.surviving_outcome());
-        self.forgotten.add_survivor(record, acked);
         if self.is_crdt || self.conflicts.uses_log_order() {
             self.forgotten.add_dot(&record.version);
         }
+        self.forgotten.add_survivor(record.version, acked);
     }
 
     /// The outcome of a forgotten write that is not lost.

@@ -112,6 +112,7 @@ impl Simulation {
         let is_new =
             |node, key, held: &KeyState| self.is_owner(node, key) && self.would_store(node, key, held);
         let spreads = |message: &NetworkMessage| match &message.body {
+            ProtocolMessage::Leaderless(Message::Write { key, .. }) if *key != write.key => false,
             _ if !message.carries_write(write) => false,
             // The receiver will keep this write as a hint. Its target may be down for now.
             ProtocolMessage::Leaderless(Message::Write { key, held, instead_of: Some(target), .. }) => {
