@@ -15,7 +15,8 @@ pub use duration::{
     parse_duration, parse_duration_or_off, parse_signed_duration, parse_size, write_duration,
     write_signed_duration,
 };
-pub use error::{QuantityKind, UnitError};
+use error::QuantityKind;
+pub use error::UnitError;
 pub use rate::{Rate, parse_rate};
 pub use share::{parse_drift, parse_share, write_share};
 

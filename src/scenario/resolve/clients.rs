@@ -139,12 +139,12 @@ impl PresetResolver<'_> {
     }
 
     fn mean_interval(&mut self, rate: Rate, at: PathRef) -> SimDuration {
-        if rate.events() == 0 {
+        if rate.events == 0 {
             let help = "write a rate such as 10/s, or leave the workload out";
             self.add_error(at, "the workload makes no operation", help);
             return DEFAULT_INTERVAL;
         }
-        let gap = SimDuration(rate.per() / rate.events());
+        let gap = SimDuration(rate.per / rate.events);
         if gap < MIN_INTERVAL {
             self.add_error(at, "this rate is too high", "100000/s is the most");
         } else if gap > MAX_SPAN {

@@ -8,19 +8,11 @@ pub(super) type UnitScale = (&'static str, u64);
 /// Longer fractions are too fine for every unit.
 const MAX_FRACTION_DIGITS: usize = 24;
 
-/// A sign, as written.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Sign {
-    Plus,
-    Minus,
-}
-
 /// `[+-]digits[.digits] unit`, taken apart.
 #[derive(Debug)]
 pub(super) struct Decimal<'a> {
     quantity: QuantityKind,
     text: &'a str,
-    pub(super) sign: Option<Sign>,
     /// Without leading zeros.
     whole: &'a str,
     /// Without trailing zeros.
@@ -28,50 +20,31 @@ pub(super) struct Decimal<'a> {
     pub(super) unit: &'a str,
 }
 
-/// Why a decimal times a factor is not an integer that fits.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum ConversionError {
-    TooLarge,
-    TooFine,
-}
-
 impl<'a> Decimal<'a> {
-    /// Takes `text` apart; refuses what does not begin with a number, and a minus before what cannot be negative.
+    /// Takes `text` apart; refuses what does not begin with a number.
     pub(super) fn parse(quantity: QuantityKind, text: &'a str) -> Result<Self, UnitError> {
         let text = text.trim();
-        let malformed = || UnitError::Malformed { quantity, text: text.to_owned() };
-        let (sign, rest) = match text.as_bytes().first() {
-            Some(b'+') => (Some(Sign::Plus), &text[1..]),
-            Some(b'-') => (Some(Sign::Minus), &text[1..]),
-            _ => (None, text),
-        };
-        let (whole, rest) = digits(rest);
-        if whole.is_empty() {
-            return Err(malformed());
+        let (whole, rest) = digits(text.strip_prefix(['+', '-']).unwrap_or(text));
+        let (fraction, unit) = rest.strip_prefix('.').map_or(("0", rest), digits);
+        if whole.is_empty() || fraction.is_empty() {
+            return Err(quantity.malformed(text));
         }
-        let (fraction, rest) = match rest.strip_prefix('.') {
-            Some(rest) => digits(rest),
-            None => ("0", rest),
-        };
-        if fraction.is_empty() {
-            return Err(malformed());
-        }
-        Ok(Self {
-            quantity,
-            text,
-            sign,
-            whole: whole.trim_start_matches('0'),
-            fraction: fraction.trim_end_matches('0'),
-            unit: rest.trim_start(),
-        })
+        let (whole, fraction) = (whole.trim_start_matches('0'), fraction.trim_end_matches('0'));
+        Ok(Self { quantity, text, whole, fraction, unit: unit.trim_start() })
     }
 
-    /// Refuses a minus sign (but lets `-0` pass: it is not less than zero).
+    /// Refuses a number below zero; `-0` passes.
     pub(super) fn not_negative(self) -> Result<Self, UnitError> {
-        if self.sign == Some(Sign::Minus) && !self.is_zero() {
-            return Err(UnitError::Negative { quantity: self.quantity, text: self.text.to_owned() });
+        if self.is_negative() {
+            let complaint = format!("is negative, and {} cannot be", self.quantity.name);
+            let help = format!("write `{}`", self.text.trim_start_matches('-'));
+            return Err(UnitError::new(self.text, complaint, Some(help)));
         }
         Ok(self)
+    }
+
+    pub(super) fn is_negative(&self) -> bool {
+        self.text.starts_with('-') && !self.is_zero()
     }
 
     pub(super) const fn is_zero(&self) -> bool {
@@ -79,71 +52,52 @@ impl<'a> Decimal<'a> {
     }
 
     /// The factor of this number's unit. Zero needs no unit.
-    pub(super) fn factor(&self, units: &[UnitScale]) -> Result<u64, UnitError> {
-        if self.unit.is_empty() {
-            return if self.is_zero() { Ok(1) } else { Err(self.missing_unit()) };
-        }
-        units.iter().find(|(name, _)| *name == self.unit).map(|(_, factor)| *factor).ok_or_else(|| {
-            let letters = self.unit.chars().all(|c| c.is_alphabetic() || c == '%');
-            let (quantity, text) = (self.quantity, self.text.to_owned());
-            if letters {
-                UnitError::UnknownUnit { quantity, text, unit: self.unit.to_owned() }
-            } else {
-                UnitError::Malformed { quantity, text }
+    fn factor(&self, units: &[UnitScale]) -> Result<u64, UnitError> {
+        match units.iter().find(|(name, _)| *name == self.unit) {
+            Some((_, factor)) => Ok(*factor),
+            None if self.unit.is_empty() && self.is_zero() => Ok(1),
+            None if self.unit.is_empty() => Err(self.missing_unit()),
+            None if self.unit.chars().all(|c| c.is_alphabetic() || c == '%') => {
+                Err(self.quantity.unknown_unit(self.text, self.unit))
             }
-        })
+            None => Err(self.quantity.malformed(self.text)),
+        }
     }
 
-    /// The exact number in the smallest of the `units`. Errors name `most` as the maximum and `finest` as the smallest step.
-    pub(super) fn to_integer<T: TryFrom<u128>>(
+    /// The exact number in the smallest of the `units`, without its sign, up to `max`. Errors name `most` as the maximum and
+    /// `finest` as the smallest step.
+    pub(super) fn to_integer<T: TryFrom<u128> + Ord + Copy>(
         &self,
         units: &[UnitScale],
-        most: &'static str,
-        finest: &'static str,
+        (max, most): (T, &str),
+        finest: &str,
     ) -> Result<T, UnitError> {
-        let factor = self.factor(units)?;
-        self.times(factor)
-            .and_then(|number| T::try_from(number).map_err(|_| ConversionError::TooLarge))
-            .map_err(|why| self.conversion_error(why, most, finest))
-    }
-
-    /// The number times `factor`, exactly.
-    pub(super) fn times(&self, factor: u64) -> Result<u128, ConversionError> {
-        let (numerator, denominator) = self.ratio()?;
-        let product = numerator.checked_mul(u128::from(factor)).ok_or(ConversionError::TooLarge)?;
-        if product % denominator == 0 { Ok(product / denominator) } else { Err(ConversionError::TooFine) }
-    }
-
-    /// The number as numerator and denominator (a power of ten).
-    pub(super) fn ratio(&self) -> Result<(u128, u128), ConversionError> {
-        if self.fraction.len() > MAX_FRACTION_DIGITS {
-            return Err(ConversionError::TooFine);
+        let factor = u128::from(self.factor(units)?);
+        let too_large = || UnitError::too_large(self.text, most);
+        let too_fine =
+            || UnitError::new(self.text, format!("is too fine: {finest} is the smallest difference"), None);
+        let denominator = self.denominator().ok_or_else(too_fine)?;
+        let product = self.numerator().and_then(|it| it.checked_mul(factor)).ok_or_else(too_large)?;
+        if product % denominator != 0 {
+            return Err(too_fine());
         }
-        let numerator = self
-            .whole
-            .bytes()
-            .chain(self.fraction.bytes())
-            .try_fold(0_u128, |sum, digit| sum.checked_mul(10)?.checked_add(u128::from(digit - b'0')));
-        let denominator = self.fraction.bytes().fold(1_u128, |power, _| power * 10);
-        Ok((numerator.ok_or(ConversionError::TooLarge)?, denominator))
+        T::try_from(product / denominator).ok().filter(|number| *number <= max).ok_or_else(too_large)
+    }
+
+    /// All digits as one number; `None` if they are too many.
+    pub(super) fn numerator(&self) -> Option<u128> {
+        let mut digits = self.whole.bytes().chain(self.fraction.bytes());
+        digits.try_fold(0_u128, |sum, digit| sum.checked_mul(10)?.checked_add(u128::from(digit - b'0')))
+    }
+
+    /// A power of ten; `None` if the fraction is too long.
+    pub(super) fn denominator(&self) -> Option<u128> {
+        (self.fraction.len() <= MAX_FRACTION_DIGITS).then(|| self.fraction.bytes().map(|_| 10_u128).product())
     }
 
     pub(super) fn missing_unit(&self) -> UnitError {
-        UnitError::MissingUnit { quantity: self.quantity, text: self.text.to_owned() }
-    }
-
-    /// Turns an [`ConversionError`] into an error that quotes the text.
-    pub(super) fn conversion_error(
-        &self,
-        why: ConversionError,
-        most: &'static str,
-        finest: &'static str,
-    ) -> UnitError {
-        let text = self.text.to_owned();
-        match why {
-            ConversionError::TooLarge => UnitError::TooLarge { text, most },
-            ConversionError::TooFine => UnitError::TooFine { text, finest },
-        }
+        let help = format!("write `{}{}` if you mean that", self.text, self.quantity.usual_unit);
+        UnitError::new(self.text, "has no unit".to_owned(), Some(help))
     }
 }
 

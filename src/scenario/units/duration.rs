@@ -1,7 +1,13 @@
 //! Spans of time, exact to the nanosecond, and numbers of bytes.
 
-use super::decimal::{Decimal, Sign, shortest};
+use super::decimal::{Decimal, shortest};
 use super::{QuantityKind, UnitError, UnitScale};
+
+const DURATION: QuantityKind =
+    QuantityKind { name: "a duration", example: "80ms", usual_unit: "ms", units: &UNIT_NAMES };
+const SIGNED_DURATION: QuantityKind =
+    QuantityKind { name: "a duration, which may be negative", example: "-250ms", ..DURATION };
+const UNIT_NAMES: [&str; WRITTEN_COUNT] = ["ns", "us", "ms", "s", "min", "h", "d"];
 
 /// All units. Literals are written with the first [`WRITTEN_COUNT`]; of equally short ones the first unit wins. The others
 /// are only read: `m` for minutes, and both characters for micro.
@@ -22,7 +28,7 @@ const WRITTEN_COUNT: usize = 7;
 
 /// Nanoseconds of a literal such as `80ms`, `1.5s`, `2min`, `3h`, `1d`. Only zero may lack its unit.
 pub fn parse_duration(text: &str) -> Result<u64, UnitError> {
-    Decimal::parse(QuantityKind::Duration, text)?.not_negative()?.to_integer(UNITS, "213503d", "1ns")
+    Decimal::parse(DURATION, text)?.not_negative()?.to_integer(UNITS, (u64::MAX, "213503d"), "1ns")
 }
 
 /// As [`parse_duration`]; none for `off`.
@@ -32,9 +38,9 @@ pub fn parse_duration_or_off(text: &str) -> Result<Option<u64>, UnitError> {
 
 /// Nanoseconds of a literal which may carry a sign, such as `-250ms` or `+2s`.
 pub fn parse_signed_duration(text: &str) -> Result<i64, UnitError> {
-    let decimal = Decimal::parse(QuantityKind::SignedDuration, text)?;
-    let nanoseconds: i64 = decimal.to_integer(UNITS, "106751d", "1ns")?;
-    Ok(if decimal.sign == Some(Sign::Minus) { -nanoseconds } else { nanoseconds })
+    let decimal = Decimal::parse(SIGNED_DURATION, text)?;
+    let nanoseconds = decimal.to_integer(UNITS, (i64::MAX, "106751d"), "1ns")?;
+    Ok(if decimal.is_negative() { -nanoseconds } else { nanoseconds })
 }
 
 /// The shortest literal that [`parse_duration`] reads back as `nanoseconds`.
@@ -54,6 +60,9 @@ pub fn write_signed_duration(nanoseconds: i64) -> String {
     }
 }
 
+const SIZE: QuantityKind =
+    QuantityKind { name: "a size", example: "64KiB", usual_unit: "KiB", units: SIZE_NAMES };
+const SIZE_NAMES: &[&str] = &["B", "kB", "KiB", "MB", "MiB", "GB", "GiB"];
 const SIZE_UNITS: &[UnitScale] = &[
     ("GiB", 1 << 30),
     ("GB", 1_000_000_000),
@@ -66,7 +75,7 @@ const SIZE_UNITS: &[UnitScale] = &[
 
 /// Bytes of a literal such as `512B`, `64KiB` or `1MiB`; `kB`, `MB` and `GB` are powers of ten.
 pub fn parse_size(text: &str) -> Result<u64, UnitError> {
-    Decimal::parse(QuantityKind::Size, text)?.not_negative()?.to_integer(SIZE_UNITS, "17179869183GiB", "1B")
+    Decimal::parse(SIZE, text)?.not_negative()?.to_integer(SIZE_UNITS, (u64::MAX, "17179869183GiB"), "1B")
 }
 
 #[cfg(test)]

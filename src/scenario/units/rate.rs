@@ -1,47 +1,31 @@
 //! Events per time, as an exact ratio.
 
-use super::decimal::{ConversionError, Decimal};
+use super::decimal::Decimal;
 use super::duration::UNITS;
 use super::{QuantityKind, UnitError, parse_duration};
 
 /// How often something happens: `events` in every `per` nanoseconds, with no common divisor and `per` above zero.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rate {
-    events: u64,
-    per: u64,
+    pub events: u64,
+    pub per: u64,
 }
 
-impl Rate {
-    /// `events` in every `per` nanoseconds; `None` if `per` is zero.
-    pub fn new(events: u64, per: u64) -> Option<Self> {
-        let common = common_divisor(events.into(), per.into());
-        let common = u64::try_from(common).ok().filter(|common| *common > 0)?;
-        (per > 0).then_some(Self { events: events / common, per: per / common })
-    }
-
-    /// How many events.
-    pub const fn events(self) -> u64 {
-        self.events
-    }
-
-    /// In how many nanoseconds.
-    pub const fn per(self) -> u64 {
-        self.per
-    }
-}
+const RATE: QuantityKind =
+    QuantityKind { name: "a rate", example: "50/s", usual_unit: "/s", units: &["/s", "/min", "/h", "/ms"] };
 
 /// A literal such as `50/s`, `2/min`, `0.5/s` or `1/20ms`. Zero needs no unit.
 pub fn parse_rate(text: &str) -> Result<Rate, UnitError> {
-    let malformed = || UnitError::Malformed { quantity: QuantityKind::Rate, text: text.trim().to_owned() };
+    let malformed = || RATE.malformed(text);
     let Some((count, per)) = text.split_once('/') else {
-        let decimal = Decimal::parse(QuantityKind::Rate, text)?.not_negative()?;
+        let decimal = Decimal::parse(RATE, text)?.not_negative()?;
         return match (decimal.unit, decimal.is_zero()) {
-            ("", true) => Rate::new(0, 1).ok_or_else(malformed),
+            ("", true) => Ok(Rate { events: 0, per: 1 }),
             ("", false) => Err(decimal.missing_unit()),
             _ => Err(malformed()),
         };
     };
-    let decimal = Decimal::parse(QuantityKind::Rate, count)?.not_negative()?;
+    let decimal = Decimal::parse(RATE, count)?.not_negative()?;
     if !decimal.unit.is_empty() {
         return Err(malformed());
     }
@@ -49,18 +33,13 @@ pub fn parse_rate(text: &str) -> Result<Rate, UnitError> {
         Some((_, nanoseconds)) => *nanoseconds,
         None => parse_duration(per).ok().filter(|per| *per > 0).ok_or_else(malformed)?,
     };
-    exact(&decimal, per).map_err(|_| UnitError::TooLarge {
-        text: text.trim().to_owned(),
-        most: "a ratio of two numbers below 2^64",
-    })
+    exact(&decimal, per).ok_or_else(|| UnitError::too_large(text, "a ratio of two numbers below 2^64"))
 }
 
-fn exact(decimal: &Decimal<'_>, per: u64) -> Result<Rate, ConversionError> {
-    let (events, denominator) = decimal.ratio()?;
-    let per = denominator.checked_mul(per.into()).ok_or(ConversionError::TooLarge)?;
+fn exact(decimal: &Decimal<'_>, per: u64) -> Option<Rate> {
+    let (events, per) = (decimal.numerator()?, decimal.denominator()?.checked_mul(per.into())?);
     let common = common_divisor(events, per);
-    let half = |number: u128| u64::try_from(number / common).map_err(|_| ConversionError::TooLarge);
-    Rate::new(half(events)?, half(per)?).ok_or(ConversionError::TooLarge)
+    Some(Rate { events: (events / common).try_into().ok()?, per: (per / common).try_into().ok()? })
 }
 
 fn common_divisor(mut a: u128, mut b: u128) -> u128 {
@@ -77,7 +56,7 @@ mod tests {
 
     fn check(text: &str) -> String {
         match parse_rate(text) {
-            Ok(rate) => format!("{} in {}ns", rate.events(), rate.per()),
+            Ok(rate) => format!("{} in {}ns", rate.events, rate.per),
             Err(error) => format!("{error}; {}", error.help().unwrap_or_default()),
         }
     }

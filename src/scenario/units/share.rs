@@ -1,7 +1,11 @@
 //! Parts of a whole, in parts per million: shares (`5%`) and clock drifts (`+200ppm`).
 
-use super::decimal::{ConversionError, Decimal, Sign, in_unit};
+use super::decimal::{Decimal, in_unit};
 use super::{QuantityKind, UnitError};
+
+const SHARE: QuantityKind = QuantityKind { name: "a share", example: "5%", usual_unit: "%", units: &["%"] };
+const DRIFT: QuantityKind =
+    QuantityKind { name: "a clock drift", example: "+200ppm", usual_unit: "ppm", units: &["ppm"] };
 
 const MILLION: u32 = 1_000_000;
 const PER_CENT: u64 = 10_000;
@@ -9,17 +13,16 @@ const PER_CENT: u64 = 10_000;
 /// Parts per million of a literal such as `5%` or `0.25%`. Only 0 needs no unit: a bare `1` may mean one per cent or
 /// all.
 pub fn parse_share(text: &str) -> Result<u32, UnitError> {
-    let decimal = Decimal::parse(QuantityKind::Share, text)?.not_negative()?;
-    if decimal.unit.is_empty() && !decimal.is_zero() {
-        let part = decimal.times(u64::from(MILLION)).ok().and_then(|ppm| u32::try_from(ppm).ok());
-        return Err(match part.filter(|ppm| *ppm <= MILLION) {
-            Some(ppm) => UnitError::EitherShare { text: text.trim().to_owned(), part: write_share(ppm) },
-            None => decimal.missing_unit(),
-        });
+    let decimal = Decimal::parse(SHARE, text)?.not_negative()?;
+    let to_ppm = |unit| decimal.to_integer(&[unit], (MILLION, "100%"), "0.0001%");
+    // A bare number up to one: a part of one, or per cent?
+    if decimal.unit.is_empty()
+        && let Ok(part @ 1..) = to_ppm(("", MILLION.into()))
+    {
+        let help = format!("write `{}` or `{}%`, whichever is meant", write_share(part), text.trim());
+        return Err(UnitError::new(text, "has no unit".to_owned(), Some(help)));
     }
-    let most = "100%";
-    let ppm = decimal.to_integer(&[("%", PER_CENT)], most, "0.0001%")?;
-    if ppm > MILLION { Err(decimal.conversion_error(ConversionError::TooLarge, most, "")) } else { Ok(ppm) }
+    to_ppm(("%", PER_CENT))
 }
 
 /// The shortest literal that [`parse_share`] reads back as `ppm` parts per million.
@@ -34,13 +37,9 @@ pub fn write_share(ppm: u32) -> String {
 /// Parts per million by which a clock runs fast (or slow, if negative): `+200ppm`, `-50ppm`. Short of a million
 /// either way: a clock neither stops nor runs backwards.
 pub fn parse_drift(text: &str) -> Result<i32, UnitError> {
-    let decimal = Decimal::parse(QuantityKind::Drift, text)?;
-    let most = "999999ppm";
-    match decimal.to_integer(&[("ppm", 1)], most, "1ppm")? {
-        1_000_000.. => Err(decimal.conversion_error(ConversionError::TooLarge, most, "")),
-        ppm if decimal.sign == Some(Sign::Minus) => Ok(-ppm),
-        ppm => Ok(ppm),
-    }
+    let decimal = Decimal::parse(DRIFT, text)?;
+    let ppm = decimal.to_integer(&[("ppm", 1)], (999_999_i32, "999999ppm"), "1ppm")?;
+    Ok(if decimal.is_negative() { -ppm } else { ppm })
 }
 
 #[cfg(test)]
