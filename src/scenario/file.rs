@@ -24,7 +24,7 @@ use serde::Deserialize;
 
 use crate::scenario::systems::DatabaseSystem;
 pub use client::{ClientConfig, WorkloadConfig, WorkloadEnd, WorkloadKeys};
-pub use cluster::{ClockSkew, ClusterConfig, ReplicaConfig, ReplicaItem, ReplicasConfig};
+pub use cluster::{ClockKindConfig, ClockSkew, ClusterConfig, ReplicaConfig, ReplicaItem, ReplicasConfig};
 pub use condition::{
     Bounds, ConditionConfig, ConditionFields, ConvergenceDeadline, ConvergenceState, ExactOrBounds,
     ExpectedSiblings, ExpectedStaleness, LastKeyword, TimeToConsistency, VersionLag,
@@ -37,7 +37,7 @@ pub use network::{
 };
 pub use play::{CureConfig, LeastMoves, MoveConfig, MoveFields, MoveKind, PlayConfig, TurnKind};
 pub use precondition::VersionPrecondition;
-pub use quantity::{ByteSize, ClockDrift, DurationOrOff, ReplicaName, SignedDuration, SpeculativeRetry};
+pub use quantity::{ByteSize, ClockDrift, DurationOrOff, SignedDuration, SpeculativeRetry};
 pub use settings::{
     AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, ElectionTimeout,
     GossipConfig, HintsConfig, LinkEndpoints, OffKeyword, ReplicaWaitConfig, ReplicationFactorConfig,

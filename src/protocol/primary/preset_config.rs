@@ -75,18 +75,16 @@ pub struct PrimaryConfig {
     pub timeout: Option<SimDuration>,
 }
 
-/// How many replicas must have acknowledged a write.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum WriteConcern {
-    /// That many, the primary not counted.
-    Count(u64),
-    /// As many as make a majority of all members, the primary counted.
-    Named(NamedWriteConcern),
+either! {
+    /// How many replicas must have acknowledged a write: a number, or majority.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+    pub enum WriteConcern {
+        /// That many, the primary not counted.
+        Number => Count(u64),
+        /// As many as make a majority of all members, the primary counted.
+        Text | List | Map => Named(NamedWriteConcern),
+    }
 }
-either!(
-    WriteConcern: number_or, Count(u64), Named(NamedWriteConcern),
-    "How many replicas must have acknowledged a write: a number, or majority."
-);
 
 /// The word `majority`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -97,18 +95,16 @@ pub enum NamedWriteConcern {
     Majority,
 }
 
-/// Whether another replica is promoted if the primary is down.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum MonitorsOrOff {
-    /// By hand only.
-    Off(OffKeyword),
-    /// By monitors.
-    On(MonitorConfig),
+either! {
+    /// `off`, or monitors that promote another replica if the primary is down.
+    #[derive(Debug, Clone, PartialEq, Eq)]
+    pub enum MonitorsOrOff {
+        /// By hand only.
+        Number | Text => Off(OffKeyword),
+        /// By monitors.
+        List | Map => On(MonitorConfig),
+    }
 }
-either!(
-    MonitorsOrOff: scalar_or, Off(OffKeyword), On(MonitorConfig),
-    "`off`, or monitors that promote another replica if the primary is down."
-);
 
 /// Monitors that promote another replica if the primary is down.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]

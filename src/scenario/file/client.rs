@@ -49,28 +49,24 @@ pub struct WorkloadConfig {
     pub stop: Option<WorkloadEnd>,
 }
 
-/// How many keys, or which.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum WorkloadKeys {
-    /// That many: `k1`, `k2`, and so on.
-    Count(u64),
-    /// These.
-    Named(Vec<String>),
+either! {
+    /// How many keys, or a list of their names.
+    #[derive(Debug, Clone, PartialEq, Eq)]
+    pub enum WorkloadKeys {
+        /// That many: `k1`, `k2`, and so on.
+        Number | Text => Count(u64),
+        /// These.
+        List | Map => Named(Vec<String>),
+    }
 }
-either!(
-    WorkloadKeys: scalar_or, Count(u64), Named(Vec<String>),
-    "How many keys, or a list of their names."
-);
 
-/// When a workload ends.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum WorkloadEnd {
-    /// After that many operations.
-    Operations(u64),
-    /// After that long.
-    After(SimDuration),
+either! {
+    /// When the workload ends: a duration such as 10s, or a number of operations.
+    #[derive(Debug, Clone, PartialEq, Eq)]
+    pub enum WorkloadEnd {
+        /// After that many operations.
+        Number => Operations(u64),
+        /// After that long.
+        Text | List | Map => After(SimDuration),
+    }
 }
-either!(
-    WorkloadEnd: number_or, Operations(u64), After(SimDuration),
-    "When the workload ends: a duration such as 10s, or a number of operations."
-);

@@ -10,7 +10,7 @@ use crate::{
 
 use super::{
     either::either,
-    quantity::{ClockDrift, ReplicaName, SignedDuration},
+    quantity::{ClockDrift, SignedDuration},
     settings::VersionVectorConfig,
 };
 
@@ -32,31 +32,27 @@ pub struct ClusterConfig {
     pub versions: Option<VersionVectorConfig>,
 }
 
-/// How many replicas, or which.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ReplicasConfig {
-    /// This number, with default names.
-    Count(u64),
-    /// These.
-    Listed(Vec<ReplicaItem>),
+either! {
+    /// How many replicas, or a list of their names, or of a map for each.
+    #[derive(Debug, Clone, PartialEq, Eq)]
+    pub enum ReplicasConfig {
+        /// This number, with default names.
+        Number | Text => Count(u64),
+        /// These.
+        List | Map => Listed(Vec<ReplicaItem>),
+    }
 }
-either!(
-    ReplicasConfig: scalar_or, Count(u64), Listed(Vec<ReplicaItem>),
-    "How many replicas, or a list of their names, or of a map for each."
-);
 
-/// A replica in a list.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ReplicaItem {
-    /// Its name alone.
-    Name(ReplicaName),
-    /// Its name and more.
-    Described(ReplicaConfig),
+either! {
+    /// A replica: its name, or a map with its name, zone and clock.
+    #[derive(Debug, Clone, PartialEq, Eq)]
+    pub enum ReplicaItem {
+        /// Its name alone.
+        Number | Text => Name(String),
+        /// Its name and more.
+        List | Map => Described(ReplicaConfig),
+    }
 }
-either!(
-    ReplicaItem: scalar_or, Name(String), Described(ReplicaConfig),
-    "A replica: its name, or a map with its name, zone and clock."
-);
 
 /// One replica.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -80,26 +76,14 @@ pub struct ClockSkew {
     pub drift: Option<ClockDrift>,
 }
 
-/// What stamps writes.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ClockKindConfig {
-    /// These.
-    Named(data::ClockKind),
-    /// Hybrid logical clocks that do not follow every other.
-    Bounded(BoundedClockConfig),
-}
-either!(
-    ClockKindConfig: scalar_or, Named(data::ClockKind), Bounded(BoundedClockConfig),
-    "What stamps writes: physical, hlc, lamport, or a map such as {hlc: {max_drift: 5min}}."
-);
-
-impl ClockKindConfig {
-    /// Which they are, and their bound if they have one.
-    pub fn parts(&self) -> (data::ClockKind, Option<SimDuration>) {
-        match self {
-            Self::Named(clocks) => (*clocks, None),
-            Self::Bounded(bounded) => (data::ClockKind::Hlc, Some(bounded.hlc.max_drift)),
-        }
+either! {
+    /// What stamps writes: physical, hlc, lamport, or a map such as {hlc: {max_drift: 5min}}.
+    #[derive(Debug, Clone, PartialEq, Eq)]
+    pub enum ClockKindConfig {
+        /// These.
+        Number | Text => Named(data::ClockKind),
+        /// Hybrid logical clocks that do not follow every other.
+        List | Map => Bounded(BoundedClockConfig),
     }
 }
 

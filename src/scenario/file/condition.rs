@@ -5,22 +5,20 @@ use serde::{Deserialize, Serialize};
 use crate::action::{ExpectedOutcome, HistoryModel, SessionGuarantee};
 use crate::base::{Probability, SimDuration};
 
-use super::either::{ValueByKind, either, scalar_or, schema};
-use super::value::{ExpectedValues, Literal};
+use super::either::{ValueByKind, either};
+use super::value::{ExpectedValues, Literal, present};
 
-/// Something that is true or false of a run at a moment.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(untagged)]
-pub enum ConditionConfig {
-    /// A state of the whole cluster, by its name.
-    State(ConvergenceState),
-    /// Anything that takes settings.
-    Test(Box<ConditionFields>),
+either! {
+    /// A condition: settled, converged or diverged, or a map with one test, such as {stale_reads: 0}.
+    #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum ConditionConfig {
+        /// A state of the whole cluster, by its name.
+        Number | Text => State(ConvergenceState),
+        /// Anything that takes settings.
+        List | Map => Test(Box<ConditionFields>),
+    }
 }
-either!(
-    ConditionConfig: scalar_or, State(ConvergenceState), Test(Box<ConditionFields>),
-    "A condition: settled, converged or diverged, or a map with one test, such as {stale_reads: 0}."
-);
 
 /// A state of the whole cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
@@ -47,10 +45,10 @@ pub struct ConditionFields {
     /// The key looked at. Stands beside `replica`.
     pub key: Option<String>,
     /// The replica holds exactly this (a list: these siblings); `null` for no value.
-    #[serde(default, deserialize_with = "ExpectedValues::present")]
+    #[serde(default, deserialize_with = "present")]
     pub holds: Option<ExpectedValues>,
     /// The replica does not hold this, not even as a sibling.
-    #[serde(default, deserialize_with = "ExpectedValues::present")]
+    #[serde(default, deserialize_with = "present")]
     pub lacks: Option<ExpectedValues>,
     /// The replica holds exactly these values, written at the same time, in any order; or this number of values.
     pub siblings: Option<ExpectedSiblings>,
@@ -61,7 +59,7 @@ pub struct ConditionFields {
     /// What a read returned, `last` for the latest one; with one of `returns`, `stale`, `outcome`, `took`.
     pub read: Option<LastKeyword>,
     /// The read returned exactly this (a list: these siblings); `null` for no value.
-    #[serde(default, deserialize_with = "ExpectedValues::present")]
+    #[serde(default, deserialize_with = "present")]
     pub returns: Option<ExpectedValues>,
     /// Whether the read missed an acknowledged write, or by how many versions.
     pub stale: Option<ExpectedStaleness>,
@@ -116,35 +114,17 @@ pub struct ConvergenceDeadline {
     pub within: Option<SimDuration>,
 }
 
-/// What a replica holds of a key when it holds several values.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(untagged)]
-pub enum ExpectedSiblings {
-    /// This number of values.
-    Count(ExactOrBounds<u64>),
-    /// Exactly these, in any order.
-    These(Vec<Literal>),
-}
-
-impl<'de> Deserialize<'de> for ExpectedSiblings {
-    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        ValueByKind::<u64, u64, _, _>::deserialize(deserializer).map(|kind| match kind {
-            ValueByKind::Number(exact) | ValueByKind::Text(exact) => {
-                Self::Count(ExactOrBounds::Exactly(exact))
-            }
-            ValueByKind::Map(bounds) => Self::Count(ExactOrBounds::Within(bounds)),
-            ValueByKind::List(values) => Self::These(values),
-        })
+either! {
+    /// A list of values, or how many: a number, or bounds such as {at_least: 2}.
+    #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum ExpectedSiblings {
+        /// This number of values.
+        Number | Text | Map => Count(ExactOrBounds<u64>),
+        /// Exactly these, in any order.
+        List => These(Vec<Literal>),
     }
 }
-
-schema!(ExpectedSiblings, "ExpectedSiblings", generator => {
-    "description": "A list of values, or how many: a number, or bounds such as {at_least: 2}.",
-    "anyOf": [
-        generator.subschema_for::<ExactOrBounds<u64>>(),
-        { "type": "array", "items": generator.subschema_for::<Literal>() },
-    ],
-});
 
 /// The word `last`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
@@ -155,19 +135,17 @@ pub enum LastKeyword {
     Last,
 }
 
-/// Whether a read missed an acknowledged write.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(untagged)]
-pub enum ExpectedStaleness {
-    /// It did, or did not.
-    Is(bool),
-    /// By how much.
-    By(VersionLag),
+either! {
+    /// true, false, or by how many versions, such as {versions: {at_most: 2}}.
+    #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum ExpectedStaleness {
+        /// It did, or did not.
+        Number | Text => Is(bool),
+        /// By how much.
+        List | Map => By(VersionLag),
+    }
 }
-either!(
-    ExpectedStaleness: scalar_or, Is(bool), By(VersionLag),
-    "true, false, or by how many versions, such as {versions: {at_most: 2}}."
-);
 
 /// How far behind a read was.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
@@ -218,7 +196,10 @@ pub struct Bounds<T> {
 
 impl<'de, T: Deserialize<'de>> Deserialize<'de> for ExactOrBounds<T> {
     fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        scalar_or(deserializer, Self::Exactly, Self::Within)
+        ValueByKind::deserialize(deserializer).map(|value| match value {
+            ValueByKind::Number(exact) | ValueByKind::Text(exact) => Self::Exactly(exact),
+            ValueByKind::List(bounds) | ValueByKind::Map(bounds) => Self::Within(bounds),
+        })
     }
 }
 

@@ -3,75 +3,40 @@
 //! Serde's untagged enums forget which form failed and where. This reader looks at the kind once and then reads only one
 //! form, so that an error names its own place.
 
-use serde::{Deserialize, Deserializer};
+use serde::Deserialize;
 
 /// A value by its kind: a number, any other scalar, a list, a map. `locate::deserializer` knows this enum by its name.
 #[derive(Deserialize)]
-pub(super) enum ValueByKind<N, T, L, M> {
+pub(crate) enum ValueByKind<N, T, L, M> {
     Number(N),
     Text(T),
     List(L),
     Map(M),
 }
 
-/// A kind that may not stand there.
-#[derive(Deserialize)]
-pub(super) enum Never {}
-
-/// Reads a scalar, or a list or map.
-pub(crate) fn scalar_or<'de, D: Deserializer<'de>, S: Deserialize<'de>, C: Deserialize<'de>, T>(
-    deserializer: D,
-    scalar: fn(S) -> T,
-    collection: fn(C) -> T,
-) -> Result<T, D::Error> {
-    ValueByKind::deserialize(deserializer).map(|kind| match kind {
-        ValueByKind::Number(value) | ValueByKind::Text(value) => scalar(value),
-        ValueByKind::List(value) | ValueByKind::Map(value) => collection(value),
-    })
-}
-
-/// Reads a whole number, or text.
-pub(crate) fn number_or<'de, D: Deserializer<'de>, N: Deserialize<'de>, W: Deserialize<'de>, T>(
-    deserializer: D,
-    number: fn(N) -> T,
-    text: fn(W) -> T,
-) -> Result<T, D::Error> {
-    ValueByKind::<N, W, Never, Never>::deserialize(deserializer).map(|kind| match kind {
-        ValueByKind::Number(value) => number(value),
-        ValueByKind::Text(value) => text(value),
-        ValueByKind::List(never) | ValueByKind::Map(never) => match never {},
-    })
-}
-
-/// Reads a list, or a map.
-pub(crate) fn list_or<'de, D: Deserializer<'de>, L: Deserialize<'de>, M: Deserialize<'de>, T>(
-    deserializer: D,
-    list: fn(L) -> T,
-    map: fn(M) -> T,
-) -> Result<T, D::Error> {
-    ValueByKind::<Never, Never, L, M>::deserialize(deserializer).map(|kind| match kind {
-        ValueByKind::List(value) => list(value),
-        ValueByKind::Map(value) => map(value),
-        ValueByKind::Number(never) | ValueByKind::Text(never) => match never {},
-    })
-}
-
-/// An enum of a short and a long form: its reader and its schema.
-///
-/// ```text
-/// either!(LatencyConfig: scalar_or, Fixed(SimDuration), Drawn(DistributionConfig), "What an editor shows.");
-/// ```
+/// An enum with a variant for each form, its reader and its schema. Each variant names the kinds of values that it is read
+/// from; the check against the schema has refused those that cannot stand there. Editors show the comment of the enum.
 macro_rules! either {
-    ($name:ident: $reader:ident, $short:ident($a:ty), $long:ident($b:ty), $doc:literal) => {
+    (
+        $(#[doc = $doc:literal])+ #[derive $derives:tt] $(#[serde $serde:tt])?
+        pub enum $name:ident { $($(#[$variant_doc:meta])* $($kind:ident)|+ => $variant:ident($form:ty),)+ }
+    ) => {
+        #[derive $derives]
+        $(#[serde $serde])?
+        pub enum $name { $($(#[$variant_doc])* $variant($form),)+ }
+
         impl<'de> serde::Deserialize<'de> for $name {
             fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                crate::scenario::file::either::$reader(deserializer, Self::$short, Self::$long)
+                use crate::scenario::file::either::ValueByKind;
+                ValueByKind::deserialize(deserializer).map(|value| match value {
+                    $($(ValueByKind::$kind(value))|+ => Self::$variant(value),)+
+                })
             }
         }
 
         crate::scenario::file::either::schema!($name, stringify!($name), generator => {
-            "description": $doc,
-            "anyOf": [generator.subschema_for::<$a>(), generator.subschema_for::<$b>()],
+            "description": concat!($($doc),+).trim(),
+            "anyOf": [$(generator.subschema_for::<$form>()),+],
         });
     };
 }

@@ -43,19 +43,17 @@ pub struct LinkConfig {
     pub reorder: Option<bool>,
 }
 
-/// How long a message takes.
-#[derive(Debug, Clone, PartialEq, Serialize)]
-#[serde(untagged)]
-pub enum LatencyConfig {
-    /// Always as long.
-    Fixed(SimDuration),
-    /// Drawn anew for every message.
-    Drawn(Box<DistributionConfig>),
+either! {
+    /// How long a message takes, one way: a duration such as 80ms, or a distribution such as {exponential: {mean: 80ms}}.
+    #[derive(Debug, Clone, PartialEq, Serialize)]
+    #[serde(untagged)]
+    pub enum LatencyConfig {
+        /// Always as long.
+        Number | Text => Fixed(SimDuration),
+        /// Drawn anew for every message.
+        List | Map => Drawn(Box<DistributionConfig>),
+    }
 }
-either!(
-    LatencyConfig: scalar_or, Fixed(SimDuration), Drawn(Box<DistributionConfig>),
-    "How long a message takes, one way: a duration such as 80ms, or a distribution such as {exponential: {mean: 80ms}}."
-);
 
 /// A distribution of delays: exactly one of these.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]

@@ -40,15 +40,14 @@ pub struct PlayConfig {
     pub solution: Option<Vec<StepConfig>>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum MoveConfig {
-    Word(MoveKind),
-    Described(MoveFields),
+either! {
+    /// A move that the player may make: a word, or a map such as {do: crash, at: [oslo], for: 2s}.
+    #[derive(Debug, Clone, PartialEq, Eq)]
+    pub enum MoveConfig {
+        Number | Text => Word(MoveKind),
+        List | Map => Described(MoveFields),
+    }
 }
-either!(
-    MoveConfig: scalar_or, Word(MoveKind), Described(MoveFields),
-    "A move that the player may make: a word, or a map such as {do: crash, at: [oslo], for: 2s}."
-);
 
 /// A move with its details.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -135,15 +134,14 @@ pub enum TurnKind {
     Timers,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum LeastMoves {
-    Count(u32),
-    Never(NeverKeyword),
+either! {
+    /// The least number of moves that wins, or `never`.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+    pub enum LeastMoves {
+        Number => Count(u32),
+        Text | List | Map => Never(NeverKeyword),
+    }
 }
-either!(
-    LeastMoves: number_or, Count(u32), Never(NeverKeyword),
-    "The least number of moves that wins, or `never`."
-);
 
 /// No moves win.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]

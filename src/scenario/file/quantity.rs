@@ -15,10 +15,6 @@ use crate::scenario::units::{
     parse_signed_duration, parse_size, write_duration, write_share, write_signed_duration,
 };
 
-/// A name: text, even if YAML takes it for a number.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
-pub struct ReplicaName(pub String);
-
 /// A span of time that may be negative, in nanoseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SignedDuration(pub i64);

@@ -12,10 +12,7 @@ use crate::{
     base::{Probability, SimDuration},
 };
 
-use super::{
-    either::{ValueByKind, either, schema},
-    network::LatencyConfig,
-};
+use super::{either::either, network::LatencyConfig};
 
 /// Settings that can change while everything runs; the others stay.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
@@ -86,62 +83,43 @@ pub struct LinkEndpoints {
     pub to: Option<String>,
 }
 
-/// How many replicas hold each key.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(untagged)]
-pub enum ReplicationFactorConfig {
-    /// This number of all replicas.
-    InAll(u64),
-    /// Every replica.
-    Everywhere(EveryReplicaKeyword),
-    /// This number in each zone; a zone that is left out holds none.
-    PerZone(BTreeMap<String, u64>),
-}
-
-impl<'de> Deserialize<'de> for ReplicationFactorConfig {
-    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        ValueByKind::deserialize(deserializer).map(|kind| match kind {
-            ValueByKind::Number(copies) => Self::InAll(copies),
-            ValueByKind::Text(all) => Self::Everywhere(all),
-            ValueByKind::List(zones) | ValueByKind::Map(zones) => Self::PerZone(zones),
-        })
+either! {
+    /// How many replicas hold each key: a number, `all`, or a map from each zone to how many of its replicas do.
+    #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum ReplicationFactorConfig {
+        /// This number of all replicas.
+        Number => InAll(u64),
+        /// Every replica.
+        Text => Everywhere(EveryReplicaKeyword),
+        /// This number in each zone; a zone that is left out holds none.
+        List | Map => PerZone(BTreeMap<String, u64>),
     }
 }
 
-schema!(ReplicationFactorConfig, "ReplicationFactorConfig", generator => {
-    "description": "How many replicas hold each key: a number, `all`, or a map from each zone to how many of its replicas do.",
-    "anyOf": [
-        generator.subschema_for::<u64>(),
-        generator.subschema_for::<EveryReplicaKeyword>(),
-        generator.subschema_for::<BTreeMap<String, u64>>(),
-    ],
-});
-
-/// How many replicas must take part.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(untagged)]
-pub enum ConsistencyLevelConfig {
-    /// That many.
-    Count(u64),
-    /// A named level.
-    Named(action::ConsistencyLevel),
+either! {
+    /// How many replicas must take part: one, two, three, quorum (more than half of n), all, or a number up to n; where n
+    /// is given for each zone also local_one, local_quorum, each_quorum; for writes also any. Under a primary a read has
+    /// one or majority.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum ConsistencyLevelConfig {
+        /// That many.
+        Number => Count(u64),
+        /// A named level.
+        Text | List | Map => Named(action::ConsistencyLevel),
+    }
 }
-either!(
-    ConsistencyLevelConfig: number_or, Count(u64), Named(action::ConsistencyLevel),
-    "How many replicas must take part: one, two, three, quorum (more than half of n), all, or a number up to n; where n is given for each zone also local_one, local_quorum, each_quorum; for writes also any. Under a primary a read has one or majority."
-);
 
 /// An enum for a feature that is `off`, or on with its rules.
 macro_rules! or_off {
     ($name:ident($rules:ty), $doc:literal) => {
-        #[doc = $doc]
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-        #[serde(untagged)]
-        pub enum $name {
-            Off(OffKeyword),
-            On($rules),
+        either! {
+            #[doc = $doc]
+            #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+            #[serde(untagged)]
+            pub enum $name { Number | Text => Off(OffKeyword), List | Map => On($rules), }
         }
-        either!($name: scalar_or, Off(OffKeyword), On($rules), $doc);
     };
 }
 
@@ -213,18 +191,16 @@ pub enum VersionVectorKind {
     Dotted,
 }
 
-/// Who elects the primary.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ElectionConfig {
-    /// The members, with the usual timeout.
-    Named(MembersKeyword),
-    /// The members, this way.
-    Members(ElectionTimeout),
+either! {
+    /// The word members (the members elect their primary by majority themselves), or a map with a timeout.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+    pub enum ElectionConfig {
+        /// The members, with the usual timeout.
+        Number | Text => Named(MembersKeyword),
+        /// The members, this way.
+        List | Map => Members(ElectionTimeout),
+    }
 }
-either!(
-    ElectionConfig: scalar_or, Named(MembersKeyword), Members(ElectionTimeout),
-    "The word members (the members elect their primary by majority themselves), or a map with a timeout."
-);
 
 impl ElectionConfig {
     pub fn has_pre_vote(self) -> bool {
@@ -253,18 +229,16 @@ pub struct ElectionTimeout {
     pub pre_vote: Option<bool>,
 }
 
-/// What outlives a crash.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum DurabilityConfig {
-    /// Everything that was written.
-    Journal(JournalKeyword),
-    /// The data of the latest snapshot.
-    Snapshot(SnapshotInterval),
+either! {
+    /// What outlives a crash: journal (everything), or a map such as {snapshot: 1h} (the data of the latest one).
+    #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+    pub enum DurabilityConfig {
+        /// Everything that was written.
+        Number | Text => Journal(JournalKeyword),
+        /// The data of the latest snapshot.
+        List | Map => Snapshot(SnapshotInterval),
+    }
 }
-either!(
-    DurabilityConfig: scalar_or, Journal(JournalKeyword), Snapshot(SnapshotInterval),
-    "What outlives a crash: journal (everything), or a map such as {snapshot: 1h} (the data of the latest one)."
-);
 
 /// The word `journal`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]

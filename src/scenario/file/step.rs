@@ -160,19 +160,17 @@ impl StepConfig {
     }
 }
 
-/// The versions that the client of a write had read before it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(untagged)]
-pub enum WriteContext {
-    /// In a word.
-    Word(CausalContext),
-    /// How many writes of each replica led to it; `ams#2` is what ams wrote on its second disk.
-    Vector(BTreeMap<String, u32>),
+either! {
+    /// What a client has read: last, none, or a version vector such as {ams: 2, lon: 1}.
+    #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum WriteContext {
+        /// In a word.
+        Number | Text => Word(CausalContext),
+        /// How many writes of each replica led to it; `ams#2` is what ams wrote on its second disk.
+        List | Map => Vector(BTreeMap<String, u32>),
+    }
 }
-either!(
-    WriteContext: scalar_or, Word(CausalContext), Vector(BTreeMap<String, u32>),
-    "What a client has read: last, none, or a version vector such as {ams: 2, lon: 1}."
-);
 
 /// A client writes a value.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
@@ -310,17 +308,15 @@ pub enum MessageFaultKind {
     Hold,
 }
 
-/// The sides of a partition.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(untagged)]
-pub enum PartitionStep {
-    Groups(Vec<Vec<String>>),
-    Described(PartitionConfig),
+either! {
+    /// Groups of replicas or zones, or a map with the sides and a name.
+    #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum PartitionStep {
+        List => Groups(Vec<Vec<String>>),
+        Number | Text | Map => Described(PartitionConfig),
+    }
 }
-either!(
-    PartitionStep: list_or, Groups(Vec<Vec<String>>), Described(PartitionConfig),
-    "Groups of replicas or zones, or a map with the sides and a name."
-);
 
 /// A partition with a name, or of less than groups: one link both ways (`between`) or one way (`from`, `to`), or all
 /// links of one replica (`around`).
@@ -367,19 +363,17 @@ pub struct SkewStep {
     pub by: SignedDuration,
 }
 
-/// A replica to make the primary.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(untagged)]
-pub enum PromoteStep {
-    /// By hand.
-    Named(String),
-    /// In some way.
-    By(PromotionConfig),
+either! {
+    /// A replica to make the primary: its name, or a map such as {replica: b, by: sentinel}.
+    #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum PromoteStep {
+        /// By hand.
+        Number | Text => Named(String),
+        /// In some way.
+        List | Map => By(PromotionConfig),
+    }
 }
-either!(
-    PromoteStep: scalar_or, Named(String), By(PromotionConfig),
-    "A replica to make the primary: its name, or a map such as {replica: b, by: sentinel}."
-);
 
 /// Whom to make the primary, and how.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]

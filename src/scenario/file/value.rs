@@ -5,7 +5,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use crate::{base::SimDuration, data::ConflictResolution};
 
 use super::{
-    either::{Never, ValueByKind, either, schema},
+    either::{ValueByKind, either, schema},
     settings::VersionVectorKind,
 };
 
@@ -38,22 +38,19 @@ pub enum ExpectedValues {
     Several(Vec<Literal>),
 }
 
-impl ExpectedValues {
-    /// Reads a field that is present: there, `null` means nothing, not that the field is missing.
-    pub(super) fn present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Self>, D::Error> {
-        Self::deserialize(deserializer).map(Some)
-    }
+/// Reads a field that is present: there, `null` is a value, and does not mean that the field is missing.
+pub(super) fn present<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
+    value: D,
+) -> Result<Option<T>, D::Error> {
+    T::deserialize(value).map(Some)
 }
 
 impl<'de> Deserialize<'de> for ExpectedValues {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Option::<ValueByKind<Literal, Literal, Vec<Literal>, Never>>::deserialize(deserializer).map(|kind| {
-            match kind {
-                None => Self::Nothing,
-                Some(ValueByKind::Number(value) | ValueByKind::Text(value)) => Self::Value(value),
-                Some(ValueByKind::List(values)) => Self::Several(values),
-                Some(ValueByKind::Map(never)) => match never {},
-            }
+        Option::deserialize(deserializer).map(|value| match value {
+            None => Self::Nothing,
+            Some(ValueByKind::Number(value) | ValueByKind::Text(value)) => Self::Value(value),
+            Some(ValueByKind::List(values) | ValueByKind::Map(values)) => Self::Several(values),
         })
     }
 }
@@ -66,18 +63,17 @@ schema!(ExpectedValues, "ExpectedValues", generator => {
     ],
 });
 
-/// What a key holds at the start.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum InitialValue {
-    /// A plain value.
-    Plain(Literal),
-    /// Something of a kind of its own.
-    OfKind(Box<TypedInitialValue>),
+either! {
+    /// What a key holds at the start: text or a whole number; or a counter, a set or a register, such as {set: [book,
+    /// pen]}.
+    #[derive(Debug, Clone, PartialEq, Eq)]
+    pub enum InitialValue {
+        /// A plain value.
+        Number | Text => Plain(Literal),
+        /// Something of a kind of its own.
+        List | Map => OfKind(Box<TypedInitialValue>),
+    }
 }
-either!(
-    InitialValue: scalar_or, Plain(Literal), OfKind(Box<TypedInitialValue>),
-    "What a key holds at the start: text or a whole number; or a counter, a set or a register, such as {set: [book, pen]}."
-);
 
 /// What a key holds at the start, and for good its kind: exactly one of these.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
@@ -100,21 +96,9 @@ pub struct TypedInitialValue {
     pub versions: Option<VersionVectorKind>,
 }
 
-/// How long to pause.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(untagged)]
-pub enum PauseDuration {
-    /// As long as people usually need: 1s.
-    Usual,
-    /// This long.
-    For(SimDuration),
-}
-
-/// Reads a `pause` that is there, with or without a length.
-pub(super) fn present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<PauseDuration>, D::Error> {
-    Option::deserialize(deserializer)
-        .map(|length| Some(length.map_or(PauseDuration::Usual, PauseDuration::For)))
-}
+/// How long to pause; `None`: as long as people usually need.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
+pub struct PauseDuration(pub Option<SimDuration>);
 
 schema!(PauseDuration, "PauseDuration", generator => {
     "description": "A span of time with its unit, or nothing for 1s.",

@@ -2,7 +2,7 @@
 
 use super::super::file::{
     ConditionConfig, ConvergenceState, ExpectedValues, InitialValue, LatencyConfig, Literal, ReplicaItem,
-    ReplicaName, ReplicasConfig,
+    ReplicasConfig,
 };
 use super::super::problem::RenderStyle;
 use super::*;
@@ -51,7 +51,7 @@ fn a_name_that_looks_like_something_else_is_still_a_name() {
     let Some(ReplicasConfig::Listed(replicas)) = preset.cluster.replicas else {
         panic!("a list was written")
     };
-    assert_eq!(replicas[..2], ["1", "true"].map(|name| ReplicaItem::Name(ReplicaName(name.to_owned()))));
+    assert_eq!(replicas[..2], ["1", "true"].map(|name| ReplicaItem::Name(name.to_owned())));
     assert!(matches!(&replicas[2], ReplicaItem::Described(replica) if replica.name == "2.50"));
 }
 

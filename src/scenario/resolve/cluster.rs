@@ -8,7 +8,7 @@ use crate::{
     data::ClockKind,
     scenario::{
         ReplicaSpec,
-        file::{ClockSkew, ClusterConfig, ReplicaItem, ReplicasConfig},
+        file::{ClockKindConfig, ClockSkew, ClusterConfig, ReplicaItem, ReplicasConfig},
         limits::MAX_REPLICAS,
         path::{DocumentPath, PathRef},
         units::group_digits,
@@ -54,24 +54,16 @@ impl PresetResolver<'_> {
 
     fn listed_replicas(&mut self, items: &[ReplicaItem], at: PathRef) -> Vec<ReplicaSpec> {
         let mut specs: Vec<ReplicaSpec> = Vec::new();
-        let written = |(index, item): (usize, &ReplicaItem)| match item {
-            ReplicaItem::Name(name) => {
-                self.report.document().non_text_scalar(&at.index(index).path()).unwrap_or(&name.0).to_owned()
-            }
-            ReplicaItem::Described(replica) => replica.name.clone(),
-        };
-        let names: Vec<String> = items.iter().enumerate().take(MAX_REPLICAS).map(written).collect();
         let mut seen: BTreeMap<&str, DocumentPath> = BTreeMap::new();
-        for (index, (item, name)) in items.iter().zip(&names).enumerate() {
+        for (index, item) in items.iter().enumerate().take(MAX_REPLICAS) {
             let at = at.index(index);
-            let name_key = at.key("name");
-            let named_at = match item {
-                ReplicaItem::Name(_) => &at,
-                ReplicaItem::Described(_) => &name_key,
+            let (name, named_at) = match item {
+                ReplicaItem::Name(name) => (name, at),
+                ReplicaItem::Described(replica) => (&replica.name, at.key("name")),
             };
-            self.check_name("replica", name, named_at);
+            self.check_name("replica", name, &named_at);
             if let Some(first) = seen.get(name.as_str()) {
-                self.add_duplicate_name(name, &first.clone(), named_at);
+                self.add_duplicate_name(name, first, &named_at);
                 continue;
             }
             seen.insert(name, named_at.path());
@@ -103,7 +95,7 @@ impl PresetResolver<'_> {
                 && let Some(zone) = replica.zone.as_deref()
                 && let Some(first) = seen.get(zone)
             {
-                self.add_duplicate_name(zone, &first.clone(), &at.index(index).key("zone"));
+                self.add_duplicate_name(zone, first, &at.index(index).key("zone"));
             }
         }
     }
@@ -117,14 +109,15 @@ impl PresetResolver<'_> {
         if let (Some((message, help)), Some(_)) = (no_conflicts, cluster.conflicts) {
             self.add_error(&at.key("conflicts"), message, help);
         }
-        let Some(written) = &cluster.clocks else { return };
-        let (clocks, max_drift) = written.parts();
-        self.settings.clocks = clocks;
-        if let Some(max_drift) = max_drift {
-            let at = at.key("clocks");
-            self.check_clock_bound(&at);
-            let max_drift = self.span(max_drift, &at.key("hlc").key("max_drift"));
-            self.settings.clocks = ClockKind::BoundedHlc { max_drift };
+        match &cluster.clocks {
+            None => {}
+            Some(ClockKindConfig::Named(clocks)) => self.settings.clocks = *clocks,
+            Some(ClockKindConfig::Bounded(bounded)) => {
+                let at = at.key("clocks");
+                self.check_clock_bound(&at);
+                let max_drift = self.span(bounded.hlc.max_drift, &at.key("hlc").key("max_drift"));
+                self.settings.clocks = ClockKind::BoundedHlc { max_drift };
+            }
         }
     }
 }

@@ -170,9 +170,8 @@ impl PresetResolver<'_> {
             StepConfig { until: Some(condition), .. } => {
                 StepAction::Until(self.condition(condition, &at.key("until")), self.wait_limit(step, at))
             }
-            StepConfig { pause: Some(PauseDuration::Usual), .. } => StepAction::Pause(PAUSE),
-            StepConfig { pause: Some(PauseDuration::For(span)), .. } => {
-                StepAction::Pause(self.span(*span, &at.key("pause")))
+            StepConfig { pause: Some(PauseDuration(span)), .. } => {
+                StepAction::Pause(self.span(span.unwrap_or(PAUSE), &at.key("pause")))
             }
             StepConfig { compare: Some(CompareStep { set, words }), .. } => {
                 self.check_text(words, &at.key("compare").key("words"), LineMode::One);
