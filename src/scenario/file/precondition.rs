@@ -5,38 +5,21 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 use super::either::schema;
 use crate::{action::WritePrecondition, base::WriteId};
 
-/// Which version a key must still have.
+/// Which version a key must still have: any precondition but [`WritePrecondition::Absent`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum VersionPrecondition {
-    /// The one that the client read or wrote last.
-    Last,
-    Write(WriteId),
-}
+pub struct VersionPrecondition(pub(crate) WritePrecondition);
 
 impl VersionPrecondition {
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        if text == "last" {
-            return Some(Self::Last);
+        match text {
+            "last" => Some(Self(WritePrecondition::LastRead)),
+            _ => Some(Self(WritePrecondition::Version(WriteId(text.strip_prefix('w')?.parse().ok()?)))),
         }
-        Some(Self::Write(WriteId(text.strip_prefix('w')?.parse().ok()?)))
     }
 
     /// `None` for a precondition that names no version.
     pub fn of(precondition: WritePrecondition) -> Option<Self> {
-        match precondition {
-            WritePrecondition::Absent => None,
-            WritePrecondition::LastRead => Some(Self::Last),
-            WritePrecondition::Version(write) => Some(Self::Write(write)),
-        }
-    }
-}
-
-impl From<VersionPrecondition> for WritePrecondition {
-    fn from(version: VersionPrecondition) -> Self {
-        match version {
-            VersionPrecondition::Last => Self::LastRead,
-            VersionPrecondition::Write(write) => Self::Version(write),
-        }
+        (precondition != WritePrecondition::Absent).then_some(Self(precondition))
     }
 }
 
@@ -48,10 +31,8 @@ impl<'de> Deserialize<'de> for VersionPrecondition {
 
 impl Serialize for VersionPrecondition {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self {
-            Self::Last => serializer.serialize_str("last"),
-            Self::Write(write) => serializer.serialize_str(&write.to_string()),
-        }
+        let WritePrecondition::Version(write) = self.0 else { return serializer.serialize_str("last") };
+        serializer.collect_str(&write)
     }
 }
 

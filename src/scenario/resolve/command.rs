@@ -107,7 +107,7 @@ impl PresetResolver<'_> {
     fn causal_context(&mut self, fields: ContextFields, at: PathRef) -> CausalContext {
         match fields {
             (_, Some(true), _) => self.conditional_write(WritePrecondition::Absent, &at.key("if_absent")),
-            (_, _, Some(version)) => self.conditional_write(version.into(), &at.key("if_version")),
+            (_, _, Some(version)) => self.conditional_write(version.0, &at.key("if_version")),
             (Some(WriteContext::Vector(vector)), ..) => self.vector_context(vector, &at.key("context")),
             (Some(WriteContext::Word(context)), ..) => context.clone(),
             (None, ..) => CausalContext::default(),
