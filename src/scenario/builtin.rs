@@ -5,8 +5,8 @@ use std::path::{MAIN_SEPARATOR, Path as FilePath};
 
 use super::Scenario;
 use super::locate::DocumentTree;
-use super::path::{DocumentPath, PathSegment};
-use super::problem::{DocumentError, DocumentErrors, SourceFile, quoted};
+use super::path::DocumentPath;
+use super::problem::{DocumentError, DocumentErrors, quoted};
 
 macro_rules! presets {
     ($($name:literal)*) => {
@@ -62,11 +62,7 @@ pub fn builtin_keywords(name: &str) -> BTreeSet<String> {
     };
     let words = |path: DocumentPath| {
         let value = locations.scalar_text(&path).filter(|value| !value.contains(char::is_whitespace));
-        let key = path.0.into_iter().next_back().and_then(|segment| match segment {
-            PathSegment::Key(key) => Some(key),
-            PathSegment::Index(_) => None,
-        });
-        [key, value]
+        [path.keys().last().map(str::to_owned), value]
     };
     locations.paths().into_iter().flat_map(words).flatten().collect()
 }
@@ -87,10 +83,9 @@ impl Scenario {
         if is_file || argument.contains(['/', MAIN_SEPARATOR]) || path.exists() {
             return Self::from_path(path);
         }
-        let message = format!("no preset is called {}", quoted(argument));
-        let problem = DocumentError::new(DocumentPath::root(), message)
-            .did_you_mean(argument, PRESETS.iter().map(|(name, _)| *name));
-        Err(DocumentErrors::one(SourceFile { name: argument.to_owned(), text: String::new() }, problem))
+        let problem = DocumentError::general(format!("no preset is called {}", quoted(argument)));
+        let names = PRESETS.iter().map(|(name, _)| *name);
+        Err(DocumentErrors::unreadable(argument, problem.did_you_mean(argument, names)))
     }
 }
 

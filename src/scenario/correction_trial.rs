@@ -25,7 +25,7 @@ pub(super) fn try_corrections(
     }
     let Ok(document) = serde_yaml::from_str::<Value>(&errors.source().text) else { return errors };
     let before = errors.list().to_vec();
-    for problem in errors.list_mut() {
+    for problem in &mut errors.list {
         let Some(corrections) = problem.corrections.take() else { continue };
         problem.help = corrections.help(|correction| {
             trials = trials.checked_sub(1)?;

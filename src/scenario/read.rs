@@ -7,21 +7,20 @@ use std::path::Path as FilePath;
 use super::file::Preset;
 use super::locate::{DocumentTree, MAX_BYTES};
 use super::path::DocumentPath;
-use super::problem::{DocumentError, DocumentErrors, ErrorCollector, SourceFile, nearest};
+use super::problem::{DocumentError, DocumentErrors, ErrorCollector, nearest};
 use super::schema::SCHEMA;
 use super::{protocol::PROTOCOLS, schema_validator, systems::SystemProfile};
 
 /// Reads a preset from `text`, which is called `name` in problems.
 pub fn read_text(name: &str, text: &[u8]) -> Result<(Preset, DocumentTree), DocumentErrors> {
-    let locations = DocumentTree::new(name, text)?;
+    let mut locations = DocumentTree::new(name, text)?;
     let mut report = ErrorCollector::new(&locations);
     schema_validator::check(&SCHEMA, &mut report);
     report.finish()?;
     let mut preset: Preset = locations.read().map_err(|error| {
-        let problem = DocumentError::new(DocumentPath::root(), format!("this cannot be read: {error}"));
+        let problem = DocumentError::general(format!("this cannot be read: {error}"));
         DocumentErrors::one(locations.source().clone(), problem)
     })?;
-    let mut locations = locations;
     if let Some(system) = preset.system {
         apply_profile(system.profile(), &mut preset, &mut locations)?;
     }
@@ -82,23 +81,19 @@ fn read_limited(from: impl Read) -> std::io::Result<Vec<u8>> {
 }
 
 fn read_error(name: &str, path: &FilePath, error: &std::io::Error) -> DocumentErrors {
-    let source = SourceFile { name: name.to_owned(), text: String::new() };
-    let problem = |message: String| DocumentError::new(DocumentPath::root(), message);
-    let problem = match error.kind() {
+    let (message, help) = match error.kind() {
         ErrorKind::NotFound => {
-            let problem = problem(format!("there is no file `{name}`"));
-            match nearest_file(path) {
-                Some(near) => problem.help(format!("did you mean `{near}`?")),
-                None => problem,
-            }
+            let help = nearest_file(path).map(|near| format!("did you mean `{near}`?"));
+            (format!("there is no file `{name}`"), help)
         }
         ErrorKind::IsADirectory => {
-            problem(format!("`{name}` is a directory")).help("a file is wanted, such as `split-brain.yaml`")
+            let help = "a file is wanted, such as `split-brain.yaml`";
+            (format!("`{name}` is a directory"), Some(help.to_owned()))
         }
-        ErrorKind::PermissionDenied => problem(format!("`{name}` may not be read: permission denied")),
-        _ => problem(format!("`{name}` could not be read: {error}")),
+        ErrorKind::PermissionDenied => (format!("`{name}` may not be read: permission denied"), None),
+        _ => (format!("`{name}` could not be read: {error}"), None),
     };
-    DocumentErrors::one(source, problem)
+    DocumentErrors::unreadable(name, DocumentError { help, ..DocumentError::general(message) })
 }
 
 /// The file of the same folder with the nearest name.
@@ -106,11 +101,8 @@ fn nearest_file(path: &FilePath) -> Option<String> {
     let wanted = path.file_name()?.to_str()?;
     let folder = path.parent()?;
     let here = if folder.as_os_str().is_empty() { FilePath::new(".") } else { folder };
-    let mut names: Vec<String> = std::fs::read_dir(here)
-        .ok()?
-        .take(1000)
-        .filter_map(|entry| entry.ok()?.file_name().into_string().ok())
-        .collect();
+    let entries = std::fs::read_dir(here).ok()?.take(1000);
+    let mut names: Vec<String> = entries.filter_map(|it| it.ok()?.file_name().into_string().ok()).collect();
     names.sort();
     let near = nearest(wanted, names.iter().map(String::as_str))?;
     Some(folder.join(near).display().to_string())

@@ -10,7 +10,7 @@ use serde_json::Value as Json;
 use serde_yaml::Value;
 
 use super::file::VersionPrecondition;
-use super::locate::{LocatedValue, MapEntry, NodeContent};
+use super::locate::{LocatedValue, NodeContent};
 use super::path::{BorrowedPath, PathRef, PathSegment};
 use super::problem::{Corrections, ErrorCollector, quoted};
 use super::proposed_corrections::{for_unknown_key, for_wrong_value};
@@ -90,11 +90,16 @@ impl<'a> SchemaValidator<'a, '_> {
         }
     }
 
-    fn check_map(&mut self, map: &BTreeMap<String, MapEntry>, form: SchemaAlternative<'a>, path: PathRef) {
+    fn check_map(
+        &mut self,
+        map: &BTreeMap<String, LocatedValue>,
+        form: SchemaAlternative<'a>,
+        path: PathRef,
+    ) {
         let known = form.schema.get("properties").and_then(Json::as_object);
         let mut present = Vec::new();
         let mut strangers = false;
-        for (key, MapEntry { value, .. }) in map {
+        for (key, value) in map {
             let path = path.key(key);
             if let Some(schema) = known.and_then(|known| known.get(key)) {
                 self.check_value(*value, schema, &path);

@@ -15,7 +15,7 @@ use serde::{
 };
 use serde_yaml::Value;
 
-use super::{DocumentTree, LocatedValue, MapEntry, NodeContent, tree::entries_in_order};
+use super::{DocumentTree, LocatedValue, NodeContent, tree::entries_in_order};
 
 /// The name of the enum whose variant is the kind of the value: see `file::either`.
 const BY_KIND: &str = "ValueByKind";
@@ -60,8 +60,7 @@ struct MapDefaults<'a> {
 impl<'a> MapDefaults<'a> {
     fn entries(self) -> Vec<(&'a str, Self)> {
         let NodeContent::Map(entries) = self.document.content(self.value) else { return Vec::new() };
-        let entries = entries_in_order(entries).into_iter();
-        entries.map(|(key, MapEntry { value, .. })| (key, Self { value, ..self })).collect()
+        entries_in_order(entries).into_iter().map(|(key, value)| (key, Self { value, ..self })).collect()
     }
 }
 
@@ -102,7 +101,7 @@ impl<'a> ValueDeserializer<'a> {
         let NodeContent::Map(own) = self.content() else { return None };
         let mut defaults = self.defaults.map_or_else(Vec::new, MapDefaults::entries);
         let mut entries = Vec::new();
-        for (key, MapEntry { value, .. }) in entries_in_order(own) {
+        for (key, value) in entries_in_order(own) {
             let default = defaults.iter().position(|(other, _)| *other == key);
             let defaults = default.map(|index| defaults.remove(index).1);
             entries.push((key, Self { value, defaults, ..self }));

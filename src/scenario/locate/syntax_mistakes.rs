@@ -142,25 +142,19 @@ fn opening(line: SourceLine<'_>, at: usize) -> Option<SyntaxMistake> {
     }
     if before.trim().is_empty() {
         let help = "begin it with a setting, or with `#` if it is a comment";
-        return Some(SyntaxMistake::new(
-            range,
-            format!("a line cannot begin with {}", quoted(&first.to_string())),
-            help,
-        ));
+        let message = format!("a line cannot begin with {}", quoted(&first.to_string()));
+        return Some(SyntaxMistake::new(range, message, help));
     }
     let message = match first {
         '`' => "text that begins with a backquote needs quotes".to_owned(),
         first => format!("text that begins with `{first}` needs quotes"),
     };
-    let help = match first {
-        '*' => {
-            quoting_help(value)
-                + "; without quotes it stands for a value marked with `&`, and none is marked so"
-        }
-        '|' | '>' => quoting_help(value) + ", or begin the text on the next line",
-        _ => quoting_help(value),
+    let more = match first {
+        '*' => "; without quotes it stands for a value marked with `&`, and none is marked so",
+        '|' | '>' => ", or begin the text on the next line",
+        _ => "",
     };
-    Some(SyntaxMistake::new(range, message, help))
+    Some(SyntaxMistake::new(range, message, quoting_help(value) + more))
 }
 
 /// `say: Alice: hello`
@@ -169,14 +163,9 @@ fn colon(line: SourceLine<'_>, at: usize) -> Option<SyntaxMistake> {
     let ends_a_name =
         line.from(at).strip_prefix(':').is_some_and(|rest| rest.is_empty() || rest.starts_with(' '));
     let is_in_value = start < at && at < start + value.len() && line.before(at).contains(": ");
-    if !ends_a_name || !is_in_value || value.starts_with(['[', '{']) {
-        return None;
-    }
-    Some(SyntaxMistake::new(
-        (at, at + 1),
-        "text that has a `:` before a blank needs quotes",
-        quoting_help(value),
-    ))
+    let message = "text that has a `:` before a blank needs quotes";
+    (ends_a_name && is_in_value && !value.starts_with(['[', '{']))
+        .then(|| SyntaxMistake::new((at, at + 1), message, quoting_help(value)))
 }
 
 fn quote(line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMistake> {
@@ -219,32 +208,22 @@ fn spacing(text: &str, line: SourceLine<'_>, why: &str) -> Option<SyntaxMistake>
 /// Lines that do not stand where they belong, brackets that are not closed.
 fn structure(text: &str, line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMistake> {
     let begins = line.start + line.text.len() - line.text.trim_start().len();
-    let (range, message, help) = if why.contains("mapping values") && line.above(text).is_some() {
-        (
-            (begins, at),
-            "this stands deeper than the setting above, which has its value already",
-            "begin it in the column of the setting above; if it is more of a text, put all of that in quotes",
-        )
+    let here = |message: &str, help: &str| Some(SyntaxMistake::new((at, at + 1), message, help));
+    if why.contains("mapping values") && line.above(text).is_some() {
+        let message = "this stands deeper than the setting above, which has its value already";
+        let help =
+            "begin it in the column of the setting above; if it is more of a text, put all of that in quotes";
+        Some(SyntaxMistake::new((begins, at), message, help))
     } else if why.contains("did not find expected key") && begins == at {
-        (
-            (at, at + 1),
-            "this line begins in a column where nothing above it begins",
-            "begin it in the column of the settings or steps that it belongs with",
-        )
+        let help = "begin it in the column of the settings or steps that it belongs with";
+        here("this line begins in a column where nothing above it begins", help)
     } else if why.contains("expected ','") {
-        (
-            (at, at + 1),
-            "a `,` or a closing bracket is missing before this",
-            "close the bracket; text that has one of `, [ ] { }` in it needs quotes here",
-        )
+        let help = "close the bracket; text that has one of `, [ ] { }` in it needs quotes here";
+        here("a `,` or a closing bracket is missing before this", help)
     } else if why == "invalid indentation" {
-        (
-            (at, at + 1),
-            "a bracket that was opened above is still open here",
-            "close the bracket, or indent this line deeper",
-        )
+        let help = "close the bracket, or indent this line deeper";
+        here("a bracket that was opened above is still open here", help)
     } else {
-        return None;
-    };
-    Some(SyntaxMistake::new(range, message, help))
+        None
+    }
 }

@@ -299,7 +299,7 @@ fn same(locations: &DocumentTree, found: LocatedValue, value: &Value) -> bool {
                         Value::Bool(truth) => truth.to_string(),
                         key => key.as_str().unwrap().to_owned(),
                     };
-                    found.get(&key).is_some_and(|found| same(locations, found.value, value))
+                    found.get(&key).is_some_and(|found| same(locations, *found, value))
                 })
         }
         (NodeContent::Scalar(found), value) => found == value,

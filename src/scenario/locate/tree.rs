@@ -25,7 +25,8 @@ pub struct DocumentTree {
     /// Where each line begins, in bytes.
     pub(super) lines: Vec<usize>,
     /// Paths that this text brings in without writing them, and the range of the value that does.
-    pub(super) implied: Option<(ByteRange, BTreeSet<DocumentPath>)>,
+    pub(super) implied: BTreeSet<DocumentPath>,
+    pub(super) implied_by: ByteRange,
 }
 
 /// A value. An alias shares the node of its anchor.
@@ -43,7 +44,7 @@ pub(in crate::scenario) enum NodeContent {
     /// As `serde_yaml` reads it.
     Scalar(Value),
     List(Vec<LocatedValue>),
-    Map(BTreeMap<String, MapEntry>),
+    Map(BTreeMap<String, LocatedValue>),
 }
 
 /// Bytes of the text, from and to.
@@ -55,25 +56,14 @@ pub(in crate::scenario) struct LocatedValue {
     pub(super) node: usize,
     /// For an alias the place of the alias itself.
     pub(super) range: ByteRange,
-}
-
-/// A value under a key.
-#[derive(Debug, Clone, Copy)]
-pub(in crate::scenario) struct MapEntry {
+    /// The place of its key; its own place if it stands in no map.
     pub(super) key: ByteRange,
-    pub(in crate::scenario) value: LocatedValue,
-}
-
-/// Where a path ended.
-pub(super) struct PathMatch {
-    pub(super) key: Option<ByteRange>,
-    pub(super) value: LocatedValue,
 }
 
 /// The entries of a map as they stand in the file.
-pub(super) fn entries_in_order(entries: &BTreeMap<String, MapEntry>) -> Vec<(&str, MapEntry)> {
-    let mut entries: Vec<_> = entries.iter().map(|(key, entry)| (key.as_str(), *entry)).collect();
-    entries.sort_by_key(|(_, entry)| entry.key);
+pub(super) fn entries_in_order(entries: &BTreeMap<String, LocatedValue>) -> Vec<(&str, LocatedValue)> {
+    let mut entries: Vec<_> = entries.iter().map(|(key, value)| (key.as_str(), *value)).collect();
+    entries.sort_by_key(|(_, value)| value.key);
     entries
 }
 
@@ -86,43 +76,38 @@ impl DocumentTree {
     /// The place of the value at `path`, or of its nearest ancestor that exists. A value that was left empty is where
     /// its key is.
     pub fn value_range(&self, path: &DocumentPath) -> SourceRange {
-        self.implied_range(path).unwrap_or_else(|| {
-            let PathMatch { key, value: LocatedValue { range, .. } } = self.find_nearest(path);
-            let (start, end) = if range.0 == range.1 { key.unwrap_or(range) } else { range };
-            self.source.range(start, end)
-        })
+        let LocatedValue { key, range, .. } = self.find_nearest(path);
+        self.place(path, if range.0 == range.1 { key } else { range })
     }
 
     /// The place of the key that `path` ends in; of the value, if it ends in a position or the key does not exist.
     pub fn key_range(&self, path: &DocumentPath) -> SourceRange {
-        self.implied_range(path).unwrap_or_else(|| {
-            let PathMatch { key, value } = self.find_nearest(path);
-            let (start, end) = key.unwrap_or(value.range);
-            self.source.range(start, end)
-        })
+        self.place(path, self.find_nearest(path).key)
+    }
+
+    /// The place of `range`, unless `path` is implied by a value elsewhere.
+    fn place(&self, path: &DocumentPath, range: ByteRange) -> SourceRange {
+        self.source.range(if self.is_implied(path) { self.implied_by } else { range })
     }
 
     /// The text of the value at `path` as it stands in the file, quotes and all; `None` if there is no such value.
     pub fn source_text(&self, path: &DocumentPath) -> Option<&str> {
-        let found = self.find_exact(path)?;
-        let (start, end) = found.value.range;
-        self.source.text.get(start..end)
+        self.find_exact(path).map(|value| self.source_text_of(value))
     }
 
     /// The text at `path` of a scalar that YAML takes for something else than text, such as a number: where text is
     /// wanted `2.50` is not `2.5`. `None` if it is text.
     pub fn non_text_scalar(&self, path: &DocumentPath) -> Option<&str> {
         let found = self.find_exact(path)?;
-        match self.content(found.value) {
+        match self.content(found) {
             NodeContent::Scalar(Value::String(_)) | NodeContent::List(_) | NodeContent::Map(_) => None,
-            NodeContent::Scalar(_) => Some(self.scalar_source(found.value)).filter(|text| !text.is_empty()),
+            NodeContent::Scalar(_) => Some(self.scalar_source(found)).filter(|text| !text.is_empty()),
         }
     }
 
     /// The scalar at `path` as text, without its quotes; `None` if there is none, or nothing, a list or a map.
     pub fn scalar_text(&self, path: &DocumentPath) -> Option<String> {
-        let found = self.find_exact(path)?;
-        match self.content(found.value) {
+        match self.content(self.find_exact(path)?) {
             NodeContent::Scalar(Value::String(text)) => Some(text.clone()),
             NodeContent::Scalar(Value::Bool(truth)) => Some(truth.to_string()),
             NodeContent::Scalar(Value::Number(number)) => Some(number.to_string()),
@@ -137,14 +122,14 @@ impl DocumentTree {
 
     /// The line that the value at `path` begins on, from one: quicker than a whole place.
     pub fn line(&self, path: &DocumentPath) -> usize {
-        let (start, _) = self.find_nearest(path).value.range;
+        let (start, _) = self.find_nearest(path).range;
         self.lines.partition_point(|line| *line <= start)
     }
 
     /// The keys of the map at `path` in the order of the file; none if there is no map.
     pub fn keys_in_order(&self, path: &DocumentPath) -> Vec<&str> {
         let Some(found) = self.find_exact(path) else { return Vec::new() };
-        let NodeContent::Map(entries) = self.content(found.value) else { return Vec::new() };
+        let NodeContent::Map(entries) = self.content(found) else { return Vec::new() };
         entries_in_order(entries).into_iter().map(|(key, _)| key).collect()
     }
 
@@ -159,7 +144,7 @@ impl DocumentTree {
                     open.extend(items.iter().enumerate().map(|(index, item)| (path.index(index), item.node)));
                 }
                 NodeContent::Map(entries) => {
-                    open.extend(entries.iter().map(|(key, entry)| (path.key(key), entry.value.node)));
+                    open.extend(entries.iter().map(|(key, value)| (path.key(key), value.node)));
                 }
             }
             paths.push(path);
@@ -170,19 +155,13 @@ impl DocumentTree {
 
     /// Reports problems at any of `paths` that this text leaves out at the value of the top-level `key`.
     pub(in crate::scenario) fn set_implied(&mut self, key: &str, paths: BTreeSet<DocumentPath>) {
-        let (start, end) = self.find_nearest(&DocumentPath::root().key(key)).value.range;
-        self.implied = Some(((start, end), paths));
+        self.implied_by = self.find_nearest(&DocumentPath::root().key(key)).range;
+        self.implied = paths;
     }
 
     /// True if the value at `path` is a default that this text brings in without writing it.
     pub(in crate::scenario) fn is_implied(&self, path: &DocumentPath) -> bool {
-        self.implied.as_ref().is_some_and(|(_, paths)| paths.contains(path))
-            && self.source_text(path).is_none()
-    }
-
-    fn implied_range(&self, path: &DocumentPath) -> Option<SourceRange> {
-        let ((start, end), _) = self.implied.as_ref()?;
-        self.is_implied(path).then(|| self.source.range(*start, *end))
+        self.implied.contains(path) && self.find_exact(path).is_none()
     }
 
     /// A value's text as it stands in the file, quotes and all.
@@ -209,32 +188,20 @@ impl DocumentTree {
         &self.nodes[value.node].content
     }
 
-    const fn root_match(&self) -> PathMatch {
-        PathMatch { key: None, value: self.root }
-    }
-
-    fn find_exact(&self, path: &DocumentPath) -> Option<PathMatch> {
-        path.0.iter().try_fold(self.root_match(), |found, segment| self.child(&found, segment))
+    fn find_exact(&self, path: &DocumentPath) -> Option<LocatedValue> {
+        path.0.iter().try_fold(self.root, |found, segment| self.child(found, segment))
     }
 
     /// The value at `path`, or its nearest ancestor that exists.
-    fn find_nearest(&self, path: &DocumentPath) -> PathMatch {
-        let mut found = self.root_match();
-        for segment in &path.0 {
-            let Some(next) = self.child(&found, segment) else { break };
-            found = next;
-        }
-        found
+    fn find_nearest(&self, path: &DocumentPath) -> LocatedValue {
+        let descend = |found, segment| self.child(found, segment).ok_or(found);
+        path.0.iter().try_fold(self.root, descend).unwrap_or_else(|ancestor| ancestor)
     }
 
-    fn child(&self, from: &PathMatch, segment: &PathSegment) -> Option<PathMatch> {
-        match (&self.nodes[from.value.node].content, segment) {
-            (NodeContent::Map(entries), PathSegment::Key(key)) => {
-                entries.get(key).map(|entry| PathMatch { key: Some(entry.key), value: entry.value })
-            }
-            (NodeContent::List(items), PathSegment::Index(index)) => {
-                items.get(*index).map(|item| PathMatch { key: None, value: *item })
-            }
+    fn child(&self, parent: LocatedValue, segment: &PathSegment) -> Option<LocatedValue> {
+        match (self.content(parent), segment) {
+            (NodeContent::Map(entries), PathSegment::Key(key)) => entries.get(key).copied(),
+            (NodeContent::List(items), PathSegment::Index(index)) => items.get(*index).copied(),
             _ => None,
         }
     }

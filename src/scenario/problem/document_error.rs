@@ -33,7 +33,7 @@ pub struct SourceFile {
 impl SourceFile {
     /// The place of the bytes from `start` to `end`, which are moved down to the nearest character boundaries and
     /// into the text.
-    pub fn range(&self, start: usize, end: usize) -> SourceRange {
+    pub fn range(&self, (start, end): (usize, usize)) -> SourceRange {
         let start = floor_char_boundary(&self.text, start);
         let end = floor_char_boundary(&self.text, end).max(start);
         let before = &self.text[..start];
@@ -47,7 +47,7 @@ impl SourceFile {
     }
 }
 
-pub(super) fn floor_char_boundary(text: &str, offset: usize) -> usize {
+fn floor_char_boundary(text: &str, offset: usize) -> usize {
     (0..=offset.min(text.len())).rev().find(|offset| text.is_char_boundary(*offset)).unwrap_or(0)
 }
 
@@ -74,6 +74,11 @@ impl DocumentError {
         Self { path, message: message.into(), help: None, range: None, related: None, corrections: None }
     }
 
+    /// A problem of no particular setting.
+    pub fn general(message: impl Into<String>) -> Self {
+        Self::new(DocumentPath::root(), message)
+    }
+
     /// Helps with the likeliest of the `corrections`, and keeps all for a trial.
     pub fn offer(&mut self, corrections: Corrections) {
         self.help = corrections.help(|_| None);
@@ -98,19 +103,13 @@ impl DocumentError {
         let help = suggestion(written, valid);
         Self { help: help.or(self.help), ..self }
     }
-
-    /// The same, pointing at a second place.
-    #[must_use]
-    pub fn related(self, place: SourceRange, why: impl Into<String>) -> Self {
-        Self { related: Some((place, why.into())), ..self }
-    }
 }
 
 /// Everything that is wrong with one file: at least one problem, in the order of their places.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DocumentErrors {
     pub(super) source: SourceFile,
-    pub(super) list: Vec<DocumentError>,
+    pub(in crate::scenario) list: Vec<DocumentError>,
 }
 
 impl DocumentErrors {
@@ -125,13 +124,14 @@ impl DocumentErrors {
         Self { source, list: vec![problem] }
     }
 
+    /// A single problem of the file `name`, which has no text to show.
+    pub fn unreadable(name: &str, problem: DocumentError) -> Self {
+        Self::one(SourceFile { name: name.to_owned(), text: String::new() }, problem)
+    }
+
     /// The problems; never empty.
     pub fn list(&self) -> &[DocumentError] {
         &self.list
-    }
-
-    pub fn list_mut(&mut self) -> &mut [DocumentError] {
-        &mut self.list
     }
 
     /// The file concerned.

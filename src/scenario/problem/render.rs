@@ -21,32 +21,34 @@ pub enum RenderStyle {
     Styled,
 }
 
-pub(super) fn render(source: &SourceFile, problems: &[DocumentError], style: RenderStyle) -> String {
-    let renderer = match style {
-        RenderStyle::Plain => Renderer::plain(),
-        RenderStyle::Styled => Renderer::styled(),
+impl DocumentErrors {
+    /// Draws them for a terminal; ends with a newline.
+    pub fn render(&self, style: RenderStyle) -> String {
+        let Self { source, list: problems } = self;
+        let renderer = match style {
+            RenderStyle::Plain => Renderer::plain(),
+            RenderStyle::Styled => Renderer::styled(),
+        }
+        .term_width(WIDTH);
+        let shown = problems.iter().take(MAX_SHOWN);
+        let mut drawn: Vec<String> =
+            shown.map(|problem| renderer.render(&[group(source, problem)]).trim_end().to_owned()).collect();
+        if problems.len() > MAX_SHOWN {
+            let at_least = if problems.len() < MAX_PROBLEMS { "" } else { "at least " };
+            drawn.push(format!(
+                "and {at_least}{} more problems in {}",
+                problems.len() - MAX_SHOWN,
+                source.name
+            ));
+        }
+        drawn.join("\n\n") + "\n"
     }
-    .term_width(WIDTH);
-    let shown = problems.iter().take(MAX_SHOWN);
-    let mut drawn: Vec<String> =
-        shown.map(|problem| renderer.render(&[group(source, problem)]).trim_end().to_owned()).collect();
-    if problems.len() > MAX_SHOWN {
-        let at_least = if problems.len() < MAX_PROBLEMS { "" } else { "at least " };
-        drawn.push(format!("and {at_least}{} more problems in {}", problems.len() - MAX_SHOWN, source.name));
-    }
-    drawn.join("\n\n") + "\n"
 }
 
 fn group<'a>(source: &'a SourceFile, problem: &'a DocumentError) -> Group<'a> {
-    let group = Group::with_title(Level::ERROR.primary_title(&problem.message));
-    let group = match problem.range {
-        None => group,
-        Some(place) => group.element(snippet(source, place, problem.related.as_ref())),
-    };
-    match &problem.help {
-        None => group,
-        Some(help) => group.element(Level::HELP.message(help)),
-    }
+    Group::with_title(Level::ERROR.primary_title(&problem.message))
+        .elements(problem.range.map(|place| snippet(source, place, problem.related.as_ref())))
+        .elements(problem.help.as_ref().map(|help| Level::HELP.message(help)))
 }
 
 /// The first lines of both places; the lines between them are folded.
@@ -55,28 +57,18 @@ fn snippet<'a>(
     place: SourceRange,
     other: Option<&'a (SourceRange, String)>,
 ) -> Snippet<'a, annotate_snippets::Annotation<'a>> {
-    let (_, end_of_first) = line_around(&source.text, place);
-    let other_place = other.map_or(place, |(place, _)| *place);
-    let (start, line) = [place, other_place]
-        .map(|place| (line_around(&source.text, place).0, place.line))
-        .into_iter()
-        .min()
-        .unwrap_or((0, 1));
-    let end = end_of_first.max(line_around(&source.text, other_place).1);
-    let within = |place: SourceRange| {
-        let (_, line_end) = line_around(&source.text, place);
+    let second = other.map_or(place, |(place, _)| *place);
+    let (own, others) = (line_around(&source.text, place), line_around(&source.text, second));
+    let (start, end) = (own.0.min(others.0), own.1.max(others.1));
+    let within = |place: SourceRange, line_end: usize| {
         place.start - start..place.end.min(line_end).max(place.start) - start
     };
-    let snippet = Snippet::source(&source.text[start..end])
+    let context = AnnotationKind::Context.span(within(second, others.1));
+    Snippet::source(&source.text[start..end])
         .path(source.name.as_str())
-        .line_start(line)
-        .annotation(AnnotationKind::Primary.span(within(place)));
-    match other {
-        None => snippet,
-        Some((place, why)) => {
-            snippet.annotation(AnnotationKind::Context.span(within(*place)).label(why.as_str()))
-        }
-    }
+        .line_start(place.line.min(second.line))
+        .annotation(AnnotationKind::Primary.span(within(place, own.1)))
+        .annotations(other.map(|(_, why)| context.label(why.as_str())))
 }
 
 /// Where the line that `place` starts in begins and ends, its line break excluded.
@@ -84,13 +76,6 @@ fn line_around(text: &str, place: SourceRange) -> (usize, usize) {
     let start = text[..place.start].rfind('\n').map_or(0, |newline| newline + 1);
     let end = text[place.start..].find('\n').map_or(text.len(), |newline| place.start + newline);
     (start, start + text[start..end].trim_end_matches('\r').len().max(place.start - start))
-}
-
-impl DocumentErrors {
-    /// Draws them for a terminal; ends with a newline.
-    pub fn render(&self, style: RenderStyle) -> String {
-        render(&self.source, &self.list, style)
-    }
 }
 
 impl fmt::Display for DocumentErrors {
