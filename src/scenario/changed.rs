@@ -51,38 +51,37 @@ fn apply_change(preset: &mut Value, change: &str) -> Result<(), String> {
         return Err("a change is PATH=VALUE, such as cluster.clocks=hlc".into());
     };
     let value: Value = serde_yaml::from_str(value).map_err(|error| format!("no value: {error}"))?;
-    match path {
-        "levels" => set_all_levels(preset, &value),
-        "clocks" if value == "right" => {
-            correct_clocks(preset);
-            Ok(())
-        }
-        "clocks" => Err("clocks can only be made right; what stamps writes is cluster.clocks".into()),
-        "system" => {
-            remove_foreign_settings(preset, &value);
-            entry_mut(preset, path).map(|system| *system = value)
-        }
-        _ => {
-            if path.starts_with("clients.") && items(preset, "clients").next().is_none() {
-                let name = (Value::from("name"), Value::from(DEFAULT_CLIENT));
-                *entry_mut(preset, "clients")? = Value::from(vec![Mapping::from_iter([name])]);
-            }
-            match path.split_once('.') {
-                Some(("set", key)) => change_steps(preset, |step| override_setting(step, key, &value)),
-                Some(("if_version", client)) => {
-                    let first = preset["clients"][0].as_str().or(preset["clients"][0]["name"].as_str());
-                    let is_default = first.unwrap_or(client) == client;
-                    change_steps(preset, |step| make_conditional(step, (client, is_default), &value));
-                }
-                Some(("promote_instead_of", replica)) => {
-                    change_steps(preset, |step| promote_instead(step, replica, &value));
-                }
-                _ if value.is_null() => remove_entry(preset, path)?,
-                _ => *entry_mut(preset, path)? = value,
-            }
-            Ok(())
-        }
+    if path.starts_with("clients.") && items(preset, "clients").next().is_none() {
+        *entry_mut(preset, "clients")? = Value::from(vec![named(DEFAULT_CLIENT)]);
     }
+    match (path, path.split_once('.')) {
+        ("levels", _) => set_all_levels(preset, &value)?,
+        ("clocks", _) if value == "right" => correct_clocks(preset),
+        ("clocks", _) => {
+            return Err("clocks can only be made right; what stamps writes is cluster.clocks".into());
+        }
+        ("system", _) => {
+            remove_foreign_settings(preset, &value);
+            *entry_mut(preset, path)? = value;
+        }
+        (_, Some(("set", key))) => change_steps(preset, |step| override_setting(step, key, &value)),
+        (_, Some(("if_version", client))) => {
+            let first = preset["clients"][0].as_str().or(preset["clients"][0]["name"].as_str());
+            let is_default = first.unwrap_or(client) == client;
+            change_steps(preset, |step| make_conditional(step, (client, is_default), &value));
+        }
+        (_, Some(("promote_instead_of", replica))) => {
+            change_steps(preset, |step| promote_instead(step, replica, &value));
+        }
+        _ if value.is_null() => remove_entry(preset, path)?,
+        _ => *entry_mut(preset, path)? = value,
+    }
+    Ok(())
+}
+
+/// A map with nothing but this name.
+fn named(name: &str) -> Value {
+    Mapping::from_iter([("name".into(), name.into())]).into()
 }
 
 /// The settings that PostgreSQL and MariaDB share, and no other protocol has.
@@ -167,17 +166,13 @@ fn entry_mut<'a>(preset: &'a mut Value, path: &str) -> Result<&'a mut Value, Str
             Value::Sequence(items) => {
                 let index = part.parse().ok().or_else(|| items.iter().position(|item| is_named(item, part)));
                 let count = items.len();
-                let item = index.and_then(|index: usize| items.get_mut(index));
-                let item = item.ok_or_else(|| {
-                    format!(
-                        "{prefix} is a list of {count}: a name in it is wanted, or a number from 0, not {}",
-                        quoted(part)
-                    )
-                })?;
+                let Some(item) = index.and_then(|index: usize| items.get_mut(index)) else {
+                    let wanted = "a name in it is wanted, or a number from 0";
+                    return Err(format!("{prefix} is a list of {count}: {wanted}, not {}", quoted(part)));
+                };
                 // A replica may be given by its name alone.
                 if item.as_str() == Some(part) {
-                    let name = (Value::from("name"), Value::from(part));
-                    *item = Value::Mapping(Mapping::from_iter([name]));
+                    *item = named(part);
                 }
                 item
             }
@@ -205,23 +200,16 @@ fn set_all_levels(preset: &mut Value, level: &Value) -> Result<(), String> {
             let operation = step.get_mut(operation).and_then(Value::as_mapping_mut);
             drop(operation.and_then(|operation| operation.shift_remove("level")));
         }
-        if let Some(knobs) = step.get_mut("set").and_then(Value::as_mapping_mut) {
-            for operation in ["write", "read"] {
-                if let Some(knob) = knobs.get_mut(operation) {
-                    *knob = level.clone();
-                }
-            }
-        }
+        override_setting(step, "write", level);
+        override_setting(step, "read", level);
     }
     Ok(())
 }
 
 /// Removes the skew of every clock, and of every `skew` step.
 fn correct_clocks(preset: &mut Value) {
-    if let Some(replicas) = preset.get_mut("cluster").and_then(|cluster| cluster.get_mut("replicas")) {
-        for replica in replicas.as_sequence_mut().into_iter().flatten() {
-            drop(replica.as_mapping_mut().and_then(|replica| replica.shift_remove("clock")));
-        }
+    for replica in preset.get_mut("cluster").into_iter().flat_map(|cluster| items(cluster, "replicas")) {
+        drop(replica.as_mapping_mut().and_then(|replica| replica.shift_remove("clock")));
     }
     for step in items(preset, "script") {
         if let Some(by) = step.get_mut("skew").and_then(|skew| skew.get_mut("by")) {

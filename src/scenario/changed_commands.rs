@@ -66,7 +66,7 @@ impl PresetChange {
 }
 
 /// The key of a setting in a `set` step.
-fn step_key(setting: &SettingChange) -> &'static str {
+pub(super) fn step_key(setting: &SettingChange) -> &'static str {
     match setting {
         SettingChange::LatencyPercent(_) => "latency_percent",
         SettingChange::Copies(_) => "n",

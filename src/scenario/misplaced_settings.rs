@@ -1,11 +1,11 @@
 //! Suggests the right setting for a wrong one: a synonym, or a setting in the wrong place.
 
-use std::collections::BTreeSet;
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use serde_json::Value as Json;
 
-use super::path::DocumentPath;
+use super::path::{DocumentPath, PathSegment};
+use super::problem::normalized;
 
 /// Other words for settings, and the settings that they may mean, the likeliest first.
 const SYNONYMS: &[(&[&str], &[&str])] = &[
@@ -80,7 +80,7 @@ pub(super) fn example(setting: &str) -> Option<&'static str> {
 
 /// The settings that an unknown word may mean, the likeliest first.
 pub(super) fn synonyms(written: &str) -> impl Iterator<Item = &'static str> {
-    let written = written.to_lowercase().replace(['-', ' '], "_");
+    let written = normalized(written);
     let row = SYNONYMS.iter().find(|(words, _)| words.contains(&written.as_str()));
     row.into_iter().flat_map(|(_, names)| names.iter().copied())
 }
@@ -88,15 +88,12 @@ pub(super) fn synonyms(written: &str) -> impl Iterator<Item = &'static str> {
 /// The place of a setting in the schema, and its name there.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct SettingLocation {
-    path: Vec<SchemaSegment>,
+    path: Vec<PathSegment>,
     name: String,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-enum SchemaSegment {
-    Key(String),
-    Item,
-}
+/// A new item at the end of a list.
+const ITEM: PathSegment = PathSegment::Index(usize::MAX);
 
 impl SettingLocation {
     /// The nearest place of a setting or synonym below a part of the schema. Of several that are equally near: the one in
@@ -109,9 +106,8 @@ impl SettingLocation {
         let home = |name: &str| {
             let paths = find_paths(name, below, root).into_iter();
             let mut found: Vec<Self> = paths.map(|path| Self { path, name: name.to_owned() }).collect();
-            let key = |name: &str| SchemaSegment::Key(name.to_owned());
-            let is_in_step =
-                |home: &Self| home.path == [key("set")] || home.path == [key("script"), SchemaSegment::Item];
+            let key = |name: &str| PathSegment::Key(name.to_owned());
+            let is_in_step = |home: &Self| home.path == [key("set")] || home.path == [key("script"), ITEM];
             let set = found.iter().position(is_in_step);
             if set.is_none() && found.len() > 1 {
                 found.retain(&is_written);
@@ -127,11 +123,7 @@ impl SettingLocation {
 
     /// The path of the setting in a file, where the part of the schema stands at `base`. A list gets a new item.
     pub(super) fn target(&self, base: &DocumentPath) -> DocumentPath {
-        let map = self.path.iter().fold(base.clone(), |path, turn| match turn {
-            SchemaSegment::Key(key) => path.key(key),
-            SchemaSegment::Item => path.index(usize::MAX),
-        });
-        map.key(&self.name)
+        DocumentPath([&base.0[..], &self.path].concat()).key(&self.name)
     }
 
     /// A sentence with an example, in which the setting has this value.
@@ -139,24 +131,24 @@ impl SettingLocation {
         let mut example = format!("{}: {value}", self.name);
         for turn in self.path.iter().rev() {
             example = match turn {
-                SchemaSegment::Key(key) if example.starts_with('[') => format!("{key}: {example}"),
-                SchemaSegment::Key(key) => format!("{key}: {{{example}}}"),
-                SchemaSegment::Item => format!("[{{{example}}}]"),
+                PathSegment::Key(key) if example.starts_with('[') => format!("{key}: {example}"),
+                PathSegment::Key(key) => format!("{key}: {{{example}}}"),
+                PathSegment::Index(_) => format!("[{{{example}}}]"),
             };
         }
         match &self.path[..] {
             [] => format!("it stands at the top of the file, not indented: `{example}`"),
-            [SchemaSegment::Item, ..] => format!("it belongs into a list: `{example}`"),
-            [SchemaSegment::Key(key), ..] => format!("it belongs under `{key}`: `{example}`"),
+            [PathSegment::Index(_), ..] => format!("it belongs into a list: `{example}`"),
+            [PathSegment::Key(key), ..] => format!("it belongs under `{key}`: `{example}`"),
         }
     }
 }
 
 /// The shortest paths from a part of the schema down to a setting of this name.
-fn find_paths(name: &str, below: &Json, root: &Json) -> Vec<Vec<SchemaSegment>> {
+fn find_paths(name: &str, below: &Json, root: &Json) -> Vec<Vec<PathSegment>> {
     let mut seen = BTreeSet::new();
     let mut next = VecDeque::from([(below, Vec::new())]);
-    let mut found: Vec<Vec<SchemaSegment>> = Vec::new();
+    let mut found: Vec<Vec<PathSegment>> = Vec::new();
     while let Some((schema, way)) = next.pop_front() {
         if let Some(reference) = schema.get("$ref").and_then(Json::as_str) {
             let part = reference.rsplit('/').next().unwrap_or_default();
@@ -166,10 +158,9 @@ fn find_paths(name: &str, below: &Json, root: &Json) -> Vec<Vec<SchemaSegment>> 
         } else if let Some(forms) = ["anyOf", "oneOf"].iter().find_map(|many| schema.get(many)?.as_array()) {
             forms.iter().rev().for_each(|form| next.push_front((form, way.clone())));
         } else if let Some(items) = schema.get("items") {
-            next.push_front((items, [way, vec![SchemaSegment::Item]].concat()));
+            next.push_front((items, [way, vec![ITEM]].concat()));
         } else if let Some(settings) = schema.get("properties").and_then(Json::as_object) {
-            let depth =
-                |way: &[SchemaSegment]| way.iter().filter(|turn| **turn != SchemaSegment::Item).count();
+            let depth = |way: &[PathSegment]| way.iter().filter(|turn| **turn != ITEM).count();
             if found.first().is_some_and(|first| depth(first) < depth(&way)) {
                 break;
             }
@@ -178,7 +169,7 @@ fn find_paths(name: &str, below: &Json, root: &Json) -> Vec<Vec<SchemaSegment>> 
             } else {
                 // Outside a step nobody means the `set` of a step.
                 let leads = |key: &&String| way.is_empty() || *key != "set";
-                let deeper = |key: &String| [way.clone(), vec![SchemaSegment::Key(key.clone())]].concat();
+                let deeper = |key: &String| [way.clone(), vec![PathSegment::Key(key.clone())]].concat();
                 let keys = settings.keys().filter(leads);
                 next.extend(keys.map(|key| (&settings[key], deeper(key))));
             }

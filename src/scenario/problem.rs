@@ -8,9 +8,9 @@ mod render;
 mod report;
 
 pub use correction::{CorrectedValue, Correction, Corrections};
-pub(super) use document_error::suggestion;
 pub use document_error::{
     DocumentError, DocumentErrors, MAX_PROBLEMS, SourceFile, SourceRange, nearest, quoted,
 };
+pub(super) use document_error::{normalized, suggestion};
 pub use render::RenderStyle;
 pub use report::ErrorCollector;

@@ -8,7 +8,7 @@ use super::locate::{DocumentTree, NodeContent};
 use super::misplaced_settings::{self, SettingLocation};
 use super::path::{DocumentPath, PathSegment};
 use super::problem::{CorrectedValue, Correction, Corrections, nearest, quoted, suggestion};
-use super::schema_alternative::SchemaAlternative;
+use super::schema_alternative::{SchemaAlternative, nouns, setting_names};
 use super::systems::find_profile;
 
 /// A longer value is left out of an example.
@@ -30,10 +30,9 @@ pub(super) fn for_unknown_key(
     let synonyms = misplaced_settings::synonyms(key).filter(|name| valid.contains(name));
     let mut likely: Vec<Correction> =
         synonyms.map(|name| renamed(name, format!("here it is called `{name}`"))).collect();
-    let (same_name, other_name): (Vec<Correction>, Vec<Correction>) =
-        other_places((key, path), (map, root), document)
-            .into_iter()
-            .partition(|moved| moved.target.keys().last() == Some(key));
+    let elsewhere = other_places((key, path), (map, root), document).into_iter();
+    let (same_name, other_name): (Vec<_>, Vec<_>) =
+        elsewhere.partition(|moved| moved.target.keys().last() == Some(key));
     let similar = nearest(key, valid.iter().copied()).map(|name| renamed(name, did_you_mean(name)));
     let mut guesses = Vec::new();
     match (&*likely, similar) {
@@ -71,16 +70,11 @@ fn other_places(
             home.target(&base).parent().is_some_and(is_there)
         };
         let home = SettingLocation::of(key, (below, root), is_written)?;
-        Some(Correction {
-            target: home.target(&base),
-            value: CorrectedValue::Moved,
-            help: home.suggestion(shown),
-        })
+        let (target, help) = (home.target(&base), home.suggestion(shown));
+        Some(Correction { target, value: CorrectedValue::Moved, help })
     };
-    [(path.parent().unwrap_or_default(), map), (DocumentPath::root(), root)]
-        .into_iter()
-        .filter_map(place)
-        .collect()
+    let bases = [(path.parent().unwrap_or_default(), map), (DocumentPath::root(), root)];
+    bases.into_iter().filter_map(place).collect()
 }
 
 /// For the value at `path`, which has none of the `forms`.
@@ -101,11 +95,9 @@ pub(super) fn for_wrong_value(
             let choices = forms.iter().flat_map(SchemaAlternative::choices);
             let number = NUMBER_WORDS.iter().position(|name| word.eq_ignore_ascii_case(name));
             let number = number.filter(|_| forms.iter().any(|form| form.has_type("integer")));
-            let similar = nearest(word, choices.clone());
-            corrections.likely.extend(similar.map(|name| exact(name, did_you_mean(name))));
-            corrections
-                .likely
-                .extend(number.map(|n| exact(&n.to_string(), format!("write it in digits: `{n}`"))));
+            let similar = nearest(word, choices.clone()).map(|name| exact(name, did_you_mean(name)));
+            let digits = number.map(|n| exact(&n.to_string(), format!("write it in digits: `{n}`")));
+            corrections.likely = similar.into_iter().chain(digits).collect();
             corrections.choices = choices.map(|name| exact(name, quoted(name))).collect();
             // A setting that stands as a bare word.
             if let Some(name) = nearest(word, forms.iter().flat_map(|form| setting_names(form.schema))) {
@@ -125,11 +117,7 @@ pub(super) fn for_wrong_value(
         (NodeContent::Scalar(_) | NodeContent::List(_) | NodeContent::Map(_), _) => {}
     }
     corrections.examples.extend(example_of_setting(path));
-    for form in forms.iter().filter(|form| form.choices().next().is_none()) {
-        if !corrections.other_kinds.contains(&form.noun()) {
-            corrections.other_kinds.push(form.noun());
-        }
-    }
+    corrections.other_kinds = nouns(forms.iter().filter(|form| form.choices().next().is_none()));
     corrections
 }
 
@@ -143,13 +131,6 @@ fn example_of_setting(path: &DocumentPath) -> Option<Correction> {
 fn example(target: DocumentPath, yaml: &str, shown: &str) -> Correction {
     let help = format!("write it like this: `{shown}`");
     Correction { target, value: CorrectedValue::Example(yaml.to_owned()), help }
-}
-
-fn setting_names(map: &Json) -> impl Iterator<Item = &str> {
-    map.get("properties")
-        .and_then(Json::as_object)
-        .into_iter()
-        .flat_map(|known| known.keys().map(String::as_str))
 }
 
 fn did_you_mean(name: &str) -> String {

@@ -21,5 +21,5 @@ mod resolver;
 mod script;
 mod settings;
 
+use resolver::LineMode;
 pub(crate) use resolver::{ErrorText, LevelUsage, PresetResolver, ProtocolConfig};
-use resolver::{LineMode, key_id};

@@ -7,6 +7,7 @@ use std::sync::LazyLock;
 use crate::action::NodeFault;
 
 use super::protocol::PROTOCOLS;
+use KeyConstraint::{AtMostOne, ExactlyOne, OneUnless, OnlyWith, RequiresOne};
 
 /// A rule over the keys of one kind of map.
 #[derive(Debug, Clone, Copy)]
@@ -23,21 +24,8 @@ pub(super) enum KeyConstraint {
     OnlyWith { keys: &'static [&'static str], of: &'static [&'static str] },
 }
 
-const LINK_ENDS: &[KeyConstraint] = &[
-    KeyConstraint::ExactlyOne { what: "pair of ends", of: &["between", "from"] },
-    KeyConstraint::RequiresOne { key: "from", of: &["to"] },
-    KeyConstraint::OnlyWith { keys: &["to"], of: &["from"] },
-];
-
-const PARTITION: &[KeyConstraint] = &[
-    KeyConstraint::ExactlyOne { what: "pair of ends", of: &["groups", "between", "from", "around"] },
-    KeyConstraint::RequiresOne { key: "from", of: &["to"] },
-    KeyConstraint::OnlyWith { keys: &["to"], of: &["from"] },
-];
-
 /// The rules of the map that the schema calls `name`.
 pub(super) fn constraints(name: &str) -> &'static [KeyConstraint] {
-    use KeyConstraint::{AtMostOne, ExactlyOne, OnlyWith, RequiresOne};
     match name {
         "StepConfig" => &STEP,
         "ConditionFields" => &TEST,
@@ -79,8 +67,16 @@ pub(super) fn constraints(name: &str) -> &'static [KeyConstraint] {
         "EmpiricalDistribution" => {
             &[ExactlyOne { what: "kind of measurement", of: &["samples", "quantiles"] }]
         }
-        "LinkConfig" | "LinkEndpoints" => LINK_ENDS,
-        "PartitionConfig" => PARTITION,
+        "LinkConfig" | "LinkEndpoints" => &[
+            ExactlyOne { what: "pair of ends", of: &["between", "from"] },
+            RequiresOne { key: "from", of: &["to"] },
+            OnlyWith { keys: &["to"], of: &["from"] },
+        ],
+        "PartitionConfig" => &[
+            ExactlyOne { what: "pair of ends", of: &["groups", "between", "from", "around"] },
+            RequiresOne { key: "from", of: &["to"] },
+            OnlyWith { keys: &["to"], of: &["from"] },
+        ],
         "ReplicationConfig" => &[AtMostOne { of: PROTOCOLS }],
         "PrimaryConfig" => &[AtMostOne { of: &["failover", "election"] }],
         "WriteStep" => {
@@ -93,29 +89,29 @@ pub(super) fn constraints(name: &str) -> &'static [KeyConstraint] {
 
 static STEP: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
     vec![
-        KeyConstraint::OneUnless { what: "action", of: &ACTIONS, alone: "note" },
-        KeyConstraint::AtMostOne { of: &["at", "after", "when"] },
-        KeyConstraint::OnlyWith { keys: &["step"], of: &["at"] },
-        KeyConstraint::OnlyWith { keys: &["since"], of: &["after"] },
-        KeyConstraint::OnlyWith { keys: &["within"], of: &["when", "until"] },
-        KeyConstraint::RequiresOne { key: "predict", of: &["choices"] },
-        KeyConstraint::OnlyWith { keys: &["choices"], of: &["predict"] },
-        KeyConstraint::OnlyWith { keys: &["answer"], of: &ANSWERING_STEPS },
-        KeyConstraint::RequiresOne { key: "judge", of: &["answer"] },
+        OneUnless { what: "action", of: &ACTIONS, alone: "note" },
+        AtMostOne { of: &["at", "after", "when"] },
+        OnlyWith { keys: &["step"], of: &["at"] },
+        OnlyWith { keys: &["since"], of: &["after"] },
+        OnlyWith { keys: &["within"], of: &["when", "until"] },
+        RequiresOne { key: "predict", of: &["choices"] },
+        OnlyWith { keys: &["choices"], of: &["predict"] },
+        OnlyWith { keys: &["answer"], of: &ANSWERING_STEPS },
+        RequiresOne { key: "judge", of: &["answer"] },
     ]
 });
 
 static TEST: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
     vec![
-        KeyConstraint::ExactlyOne { what: "test", of: &TESTS },
-        KeyConstraint::RequiresOne { key: "replica", of: &["holds", "lacks", "siblings"] },
-        KeyConstraint::RequiresOne { key: "replica", of: &["key"] },
-        KeyConstraint::OnlyWith { keys: &["key", "holds", "lacks", "siblings"], of: &["replica"] },
-        KeyConstraint::RequiresOne { key: "read", of: &["returns", "stale", "outcome", "took"] },
-        KeyConstraint::RequiresOne { key: "write", of: &["outcome", "took"] },
-        KeyConstraint::OnlyWith { keys: &["outcome", "took"], of: &["read", "write"] },
-        KeyConstraint::OnlyWith { keys: &["returns", "stale"], of: &["read"] },
-        KeyConstraint::OnlyWith { keys: &["by"], of: &["upholds", "violated", "outcome", "took"] },
+        ExactlyOne { what: "test", of: &TESTS },
+        RequiresOne { key: "replica", of: &["holds", "lacks", "siblings"] },
+        RequiresOne { key: "replica", of: &["key"] },
+        OnlyWith { keys: &["key", "holds", "lacks", "siblings"], of: &["replica"] },
+        RequiresOne { key: "read", of: &["returns", "stale", "outcome", "took"] },
+        RequiresOne { key: "write", of: &["outcome", "took"] },
+        OnlyWith { keys: &["outcome", "took"], of: &["read", "write"] },
+        OnlyWith { keys: &["returns", "stale"], of: &["read"] },
+        OnlyWith { keys: &["by"], of: &["upholds", "violated", "outcome", "took"] },
     ]
 });
 

@@ -1,7 +1,12 @@
 //! The forms that the JSON Schema allows for one value, and their names in problems.
 
+use std::collections::BTreeSet;
+
 use serde_json::Value as Json;
 use serde_yaml::Value;
+
+use super::file::VersionPrecondition;
+use super::units::{self, UnitError};
 
 /// One way in which a value may be written.
 #[derive(Clone, Copy)]
@@ -12,8 +17,12 @@ pub(super) struct SchemaAlternative<'a> {
 }
 
 impl<'a> SchemaAlternative<'a> {
+    fn keyword(&self, name: &str) -> Option<&'a str> {
+        self.schema.get(name)?.as_str()
+    }
+
     pub(super) fn has_type(&self, kind: &str) -> bool {
-        self.schema.get("type").and_then(Json::as_str) == Some(kind)
+        self.keyword("type") == Some(kind)
     }
 
     /// The words that may be written.
@@ -22,12 +31,28 @@ impl<'a> SchemaAlternative<'a> {
         many.chain(self.schema.get("const")).filter_map(Json::as_str)
     }
 
-    pub(super) fn accepts_scalar(&self, value: &Value) -> bool {
-        let mut choices = self.choices().peekable();
-        if choices.peek().is_some() {
-            return value.as_str().is_some_and(|text| choices.any(|choice| choice == text));
+    /// True if the scalar, which the file spells as `source`, has this form. An error if only its number or its unit is wrong.
+    pub(super) fn accepts_scalar(&self, value: &Value, source: &str) -> Result<bool, UnitError> {
+        let Some(unit) = self.keyword("x-unit") else { return Ok(self.accepts_plain(value)) };
+        let written = value.as_str().unwrap_or(source);
+        match unit {
+            _ if value.is_null() => Ok(unit == "outcome" || unit == "nothing"),
+            _ if value.is_bool() || unit == "nothing" => Ok(false),
+            "duration" => units::parse_duration(written).map(|_| true),
+            "duration-or-off" => units::parse_duration_or_off(written).map(|_| true),
+            "signed-duration" => units::parse_signed_duration(written).map(|_| true),
+            "size" => units::parse_size(written).map(|_| true),
+            "share" => units::parse_share(written).map(|_| true),
+            "rate" => units::parse_rate(written).map(|_| true),
+            "drift" => units::parse_drift(written).map(|_| true),
+            "version" => Ok(VersionPrecondition::parse(written).is_some()),
+            _ => Ok(value.is_string() || value.is_i64()),
         }
-        match self.schema.get("type").and_then(Json::as_str) {
+    }
+
+    fn accepts_plain(&self, value: &Value) -> bool {
+        match self.keyword("type") {
+            _ if self.choices().next().is_some() => self.choices().any(|word| value.as_str() == Some(word)),
             // YAML takes `1` and `true` for other things; where only text can stand, they are text.
             Some("string") => !value.is_null(),
             Some("integer") => value.is_u64(),
@@ -38,15 +63,12 @@ impl<'a> SchemaAlternative<'a> {
     }
 
     pub(super) fn is_value(&self) -> bool {
-        matches!(self.schema.get("x-unit").and_then(Json::as_str), Some("value" | "outcome"))
+        matches!(self.keyword("x-unit"), Some("value" | "outcome"))
     }
 
-    pub(super) fn noun(&self) -> &'static str {
-        if self.choices().next().is_some() {
-            return "a word";
-        }
-        let unit = self.schema.get("x-unit").and_then(Json::as_str);
-        match unit.or_else(|| self.schema.get("type").and_then(Json::as_str)) {
+    fn noun(&self) -> &'static str {
+        match self.keyword("x-unit").or(self.keyword("type")) {
+            _ if self.choices().next().is_some() => "a word",
             Some("duration" | "signed-duration") => "a duration",
             Some("duration-or-off") => "a duration, or `off`",
             Some("share") => "a share",
@@ -66,4 +88,15 @@ impl<'a> SchemaAlternative<'a> {
             _ => "something else",
         }
     }
+}
+
+/// The names of the forms, each once.
+pub(super) fn nouns<'a>(forms: impl IntoIterator<Item = &'a SchemaAlternative<'a>>) -> Vec<&'static str> {
+    let mut seen = BTreeSet::new();
+    forms.into_iter().map(SchemaAlternative::noun).filter(|noun| seen.insert(*noun)).collect()
+}
+
+/// The settings of a map of the schema.
+pub(super) fn setting_names(map: &Json) -> impl Iterator<Item = &str> {
+    map["properties"].as_object().into_iter().flat_map(|known| known.keys().map(String::as_str))
 }

@@ -9,27 +9,21 @@ use std::rc::Rc;
 use serde_json::Value as Json;
 use serde_yaml::Value;
 
-use super::file::VersionPrecondition;
 use super::locate::{LocatedValue, NodeContent};
 use super::path::{BorrowedPath, PathRef, PathSegment};
 use super::problem::{Corrections, ErrorCollector, quoted};
 use super::proposed_corrections::{for_unknown_key, for_wrong_value};
-use super::rules::{KeyConstraint, constraints};
-use super::schema_alternative::SchemaAlternative;
-use super::units::{
-    UnitError, parse_drift, parse_duration, parse_duration_or_off, parse_rate, parse_share,
-    parse_signed_duration, parse_size,
-};
+use super::rules::KeyConstraint::{self, AtMostOne, ExactlyOne, OneUnless, OnlyWith, RequiresOne};
+use super::rules::constraints;
+use super::schema_alternative::{SchemaAlternative, nouns, setting_names};
+use super::units::UnitError;
 use super::unmodelled_settings::unmodelled_help;
 
 /// Reports every value of the document that does not fit `schema`.
 pub(super) fn check(schema: &Json, report: &mut ErrorCollector<'_>) {
     let document = report.document().root();
-    SchemaValidator { root: schema, report, cache: BTreeMap::new() }.check_value(
-        document,
-        schema,
-        &BorrowedPath::Root,
-    );
+    let mut validator = SchemaValidator { root: schema, report, cache: BTreeMap::new() };
+    validator.check_value(document, schema, &BorrowedPath::Root);
 }
 
 struct SchemaValidator<'a, 'b> {
@@ -45,21 +39,31 @@ impl<'a> SchemaValidator<'a, '_> {
             return;
         }
         let forms = self.alternatives_of(schema);
-        let content = self.report.document().content(value);
-        let outcome = match content {
-            NodeContent::Map(map) => match forms.iter().find(|form| form.has_type("object")) {
-                Some(form) => return self.check_map(map, *form, path),
-                None => Err(None),
-            },
-            NodeContent::List(items) => match forms.iter().find(|form| form.has_type("array")) {
-                Some(form) => return self.check_list(items, form.schema, path),
-                None => Err(None),
-            },
-            NodeContent::Scalar(scalar) => self.check_scalar(scalar, &forms, path),
-        };
-        if let Err(unit_error) = outcome {
-            self.add_mismatch(content, schema, &forms, unit_error, path);
+        let document = self.report.document();
+        let form_of = |kind| forms.iter().find(|form| form.has_type(kind));
+        let mut unit_error = None;
+        match document.content(value) {
+            NodeContent::Map(map) => {
+                if let Some(form) = form_of("object") {
+                    return self.check_map(map, *form, path);
+                }
+            }
+            NodeContent::List(items) => {
+                if let Some(form) = form_of("array") {
+                    return self.check_list(items, form.schema, path);
+                }
+            }
+            NodeContent::Scalar(scalar) => {
+                let source = document.scalar_source(value);
+                for form in forms.iter() {
+                    match form.accepts_scalar(scalar, source) {
+                        Ok(true) => return,
+                        refusal => unit_error = refusal.err().or(unit_error),
+                    }
+                }
+            }
         }
+        self.add_mismatch(document.content(value), schema, &forms, unit_error, path);
     }
 
     fn alternatives_of(&mut self, schema: &'a Json) -> Rc<[SchemaAlternative<'a>]> {
@@ -114,21 +118,17 @@ impl<'a> SchemaValidator<'a, '_> {
             }
         }
         // A misspelt setting would also count as a missing one.
-        if !strangers {
-            self.check_required(&present, form, path);
-            let before = self.report.len();
-            let (counts, others): (Vec<_>, Vec<_>) = constraints(form.name).iter().partition(|rule| {
-                matches!(rule, KeyConstraint::ExactlyOne { .. } | KeyConstraint::OneUnless { .. })
-            });
-            for rule in others {
-                self.check_constraint(rule, &present, path);
-            }
-            // One problem for each mistake is enough.
-            if self.report.len() == before {
-                for rule in counts {
-                    self.check_constraint(rule, &present, path);
-                }
-            }
+        if strangers {
+            return;
+        }
+        self.check_required(&present, form, path);
+        let before = self.report.problems.len();
+        let is_count = |rule: &&KeyConstraint| matches!(rule, ExactlyOne { .. } | OneUnless { .. });
+        let rules = constraints(form.name).iter();
+        rules.clone().filter(|rule| !is_count(rule)).for_each(|it| self.check_constraint(it, &present, path));
+        // One problem for each mistake is enough.
+        if self.report.problems.len() == before {
+            rules.filter(is_count).for_each(|it| self.check_constraint(it, &present, path));
         }
     }
 
@@ -158,9 +158,7 @@ impl<'a> SchemaValidator<'a, '_> {
         }
         let min = form.schema.get("minProperties").and_then(Json::as_u64).unwrap_or(0);
         if (present.len() as u64) < min {
-            let valid = form.schema["properties"].as_object();
-            let names: Vec<String> =
-                valid.into_iter().flat_map(|valid| valid.keys().map(|key| quoted(key))).collect();
+            let names: Vec<String> = setting_names(form.schema).map(quoted).collect();
             let message = format!("a setting is missing{}", location_suffix(path));
             self.report.add_at_key(path, message).help =
                 Some(format!("give at least one of {}", names.join(", ")));
@@ -168,7 +166,6 @@ impl<'a> SchemaValidator<'a, '_> {
     }
 
     fn check_constraint(&mut self, rule: &KeyConstraint, present: &[&str], path: PathRef) {
-        use KeyConstraint::{AtMostOne, ExactlyOne, OneUnless, OnlyWith, RequiresOne};
         let there = |of: &[&'static str]| -> Vec<&'static str> {
             of.iter().copied().filter(|key| present.contains(key)).collect()
         };
@@ -247,50 +244,6 @@ impl<'a> SchemaValidator<'a, '_> {
         flat && self.alternatives_of(item_schema).iter().all(|form| form.has_type("array"))
     }
 
-    /// Succeeds if one of the `forms` takes the scalar. The error has a [`UnitError`] if only the number or unit is wrong.
-    fn check_scalar(
-        &self,
-        value: &Value,
-        forms: &[SchemaAlternative<'_>],
-        path: PathRef,
-    ) -> Result<(), Option<UnitError>> {
-        let mut unit_error = None;
-        for form in forms {
-            if let Some(unit) = form.schema.get("x-unit").and_then(Json::as_str) {
-                match self.check_unit(value, unit, path) {
-                    Ok(true) => return Ok(()),
-                    Ok(false) => {}
-                    Err(error) => unit_error = Some(error),
-                }
-            } else if form.accepts_scalar(value) {
-                return Ok(());
-            }
-        }
-        Err(unit_error)
-    }
-
-    /// Whether the scalar is of the kind that `unit` wants, and why it fails if only the number or its unit is wrong.
-    fn check_unit(&self, value: &Value, unit: &str, path: PathRef) -> Result<bool, UnitError> {
-        let written = match value {
-            Value::Null => return Ok(unit == "outcome" || unit == "nothing"),
-            _ if unit == "nothing" => return Ok(false),
-            Value::Number(_) => self.report.document().non_text_scalar(&path.path()).unwrap_or_default(),
-            Value::String(text) => text,
-            _ => return Ok(false),
-        };
-        match unit {
-            "duration" => parse_duration(written).map(|_| true),
-            "duration-or-off" => parse_duration_or_off(written).map(|_| true),
-            "signed-duration" => parse_signed_duration(written).map(|_| true),
-            "size" => parse_size(written).map(|_| true),
-            "share" => parse_share(written).map(|_| true),
-            "rate" => parse_rate(written).map(|_| true),
-            "drift" => parse_drift(written).map(|_| true),
-            "version" => Ok(VersionPrecondition::parse(written).is_some()),
-            _ => Ok(value.is_string() || value.is_i64()),
-        }
-    }
-
     fn add_mismatch(
         &mut self,
         content: &NodeContent,
@@ -312,19 +265,11 @@ impl<'a> SchemaValidator<'a, '_> {
         }
         let corrections = Corrections { otherwise: help, ..for_wrong_value(content, forms, &path.path()) };
         if let (NodeContent::Scalar(Value::String(text)), false) = (content, corrections.choices.is_empty()) {
-            self.report
-                .add_at_value(path, format!("{} is not a choice here", quoted(text)))
-                .offer(corrections);
-            return;
+            let message = format!("{} is not a choice here", quoted(text));
+            return self.report.add_at_value(path, message).offer(corrections);
         }
-        let mut expected: Vec<&str> = Vec::new();
-        for noun in forms.iter().map(SchemaAlternative::noun) {
-            if !expected.contains(&noun) {
-                expected.push(noun);
-            }
-        }
-        let message =
-            format!("expected {}, found {}", expected.join(" or "), self.describe_found(content, path));
+        let expected = nouns(forms).join(" or ");
+        let message = format!("expected {expected}, found {}", self.describe_found(content, path));
         let hint = self.syntax_hint(content, forms, path);
         let problem = self.report.add_at_value(path, message);
         match hint {

@@ -26,8 +26,7 @@ impl GlossaryTerm {
 
     /// Whether `text` is the term or an alias, in capitals or not.
     pub fn is_spelled(&self, text: &str) -> bool {
-        let same = |a: char, b: char| a.to_lowercase().eq(b.to_lowercase());
-        self.spellings().any(|pattern| strip_pattern(pattern, text.trim(), same) == Some(""))
+        self.spellings().any(|pattern| strip_pattern(pattern, text.trim(), is_same_letter) == Some(""))
     }
 
     fn spellings(&self) -> impl Iterator<Item = &str> {
@@ -37,36 +36,26 @@ impl GlossaryTerm {
 
 /// Whether `text` has `pattern` as separate words. A pattern with a capital matches only in that spelling.
 fn occurs(pattern: &str, text: &str) -> bool {
-    let same: fn(char, char) -> bool = if pattern.contains(char::is_uppercase) {
-        |a, b| a == b
-    } else {
-        |a, b| a.to_lowercase().eq(b.to_lowercase())
-    };
-    let (mut rest, mut before) = (text, None::<char>);
-    loop {
-        let Some(first) = rest.chars().next() else { return false };
-        if !before.is_some_and(char::is_alphanumeric)
-            && let Some(after) = strip_pattern(pattern, rest, same)
-            && !after.starts_with(char::is_alphanumeric)
-        {
-            return true;
-        }
-        before = Some(first);
-        rest = &rest[first.len_utf8()..];
-    }
+    let same = if pattern.contains(char::is_uppercase) { |a, b| a == b } else { is_same_letter };
+    let is_word = |after: &str| !after.starts_with(char::is_alphanumeric);
+    text.char_indices().any(|(at, _)| {
+        !text[..at].ends_with(char::is_alphanumeric)
+            && strip_pattern(pattern, &text[at..], same).is_some_and(is_word)
+    })
+}
+
+/// In capitals or not.
+fn is_same_letter(a: char, b: char) -> bool {
+    a.to_lowercase().eq(b.to_lowercase())
 }
 
 /// The rest of a text that begins with the pattern.
-fn strip_pattern<'a>(pattern: &str, text: &'a str, same: fn(char, char) -> bool) -> Option<&'a str> {
-    let mut text = text;
+fn strip_pattern<'a>(pattern: &str, mut text: &'a str, same: fn(char, char) -> bool) -> Option<&'a str> {
     for wanted in pattern.chars() {
         let length = match wanted {
             '#' => text.chars().take_while(char::is_ascii_digit).count(),
             '*' => text.chars().take_while(|c| c.is_alphanumeric()).map(char::len_utf8).sum(),
-            _ => {
-                let first = text.chars().next()?;
-                if same(first, wanted) { first.len_utf8() } else { 0 }
-            }
+            _ => text.chars().next().filter(|first| same(*first, wanted))?.len_utf8(),
         };
         if length == 0 {
             return None;

@@ -1,79 +1,47 @@
 //! Words for features of real systems that the simulation does not have. Their error says so, and suggests no other setting.
 
-/// The words, and what the simulation has in their place.
-const UNMODELLED: &[(&[&str], &str)] = &[
+use super::problem::normalized;
+
+/// The words, with blanks between them, and what the simulation has in their place.
+const UNMODELLED: &[(&str, &str)] = &[
     (
-        &["ttl", "time_to_live", "expire", "expires", "expiry", "expiration", "evict", "eviction", "cache"],
+        "ttl time_to_live expire expires expiry expiration evict eviction cache",
         "no value expires here: a later step can delete it",
     ),
     (
-        &[
-            "index",
-            "indexes",
-            "indices",
-            "secondary_index",
-            "gsi",
-            "lsi",
-            "view",
-            "views",
-            "materialized_view",
-        ],
+        "index indexes indices secondary_index gsi lsi view views materialized_view",
         "clients find a value only by its key: a second key can stand for an index",
     ),
     (
-        &["query", "scan", "range", "select", "filter", "search", "sql"],
+        "query scan range select filter search sql",
         "a read asks for one key: read each key in a step of its own",
     ),
     (
-        &["list", "array", "queue", "stream", "map", "hash", "json", "document", "append", "push", "pop"],
+        "list array queue stream map hash json document append push pop",
         "a key holds a text, a whole number, a counter or a set",
     ),
     (
-        &[
-            "table",
-            "tables",
-            "collection",
-            "collections",
-            "bucket",
-            "buckets",
-            "keyspace",
-            "column",
-            "columns",
-        ],
+        "table tables collection collections bucket buckets keyspace column columns",
         "all keys stand side by side, and each holds one value",
     ),
     (
-        &[
-            "transaction",
-            "transactions",
-            "txn",
-            "batch",
-            "multi",
-            "begin",
-            "commit",
-            "isolation",
-            "lock",
-            "unlock",
-        ],
+        "transaction transactions txn batch multi begin commit isolation lock unlock",
         "each operation changes one key, and nothing locks it",
     ),
     (
-        &["shard", "shards", "sharding", "vnodes", "num_tokens", "rebalance"],
+        "shard shards sharding vnodes num_tokens rebalance",
         "the cluster has fixed replicas, and a preset does not say which of them hold a key",
     ),
-    (&["watch", "subscribe", "publish", "trigger", "notify"], "a client learns a value only by a read"),
-    (
-        &["bandwidth", "throughput", "cpu", "iops"],
-        "a message takes the latency of its link, whatever the load",
-    ),
-    (&["byzantine", "corrupt", "corruption"], "replicas crash and messages get lost, but nobody lies"),
-    (&["auth", "password", "tls", "ssl", "encryption"], "every client may read and write every key"),
+    ("watch subscribe publish trigger notify", "a client learns a value only by a read"),
+    ("bandwidth throughput cpu iops", "a message takes the latency of its link, whatever the load"),
+    ("byzantine corrupt corruption", "replicas crash and messages get lost, but nobody lies"),
+    ("auth password tls ssl encryption", "every client may read and write every key"),
 ];
 
 /// The help for a word that is not modelled; `None` for all others.
 pub(super) fn unmodelled_help(written: &str) -> Option<&'static str> {
-    let written = written.to_lowercase().replace(['-', ' '], "_");
-    UNMODELLED.iter().find(|(words, _)| words.contains(&written.as_str())).map(|(_, help)| *help)
+    let written = normalized(written);
+    UNMODELLED.iter().find(|(words, _)| words.split(' ').any(|word| word == written)).map(|(_, help)| *help)
 }
 
 #[cfg(test)]

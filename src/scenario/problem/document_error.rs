@@ -146,18 +146,22 @@ const MAX_NAMES: usize = 24;
 /// Names longer than this are cut when quoted.
 const MAX_QUOTED_LENGTH: usize = 40;
 
+/// A name in the spelling of settings: `Read Repair` is `read_repair`.
+pub(in crate::scenario) fn normalized(name: &str) -> String {
+    name.to_lowercase().replace([' ', '-'], "_")
+}
+
 /// The valid name nearest to `written`, if one is near: at most a third of its letters differ (or the one letter of
 /// a short name), or one is the start of the other. Of equals, the first.
 pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let fold = |name: &str| name.to_lowercase().replace([' ', '-'], "_");
-    let folded = fold(written);
+    let folded = normalized(written);
     if folded.chars().count() > MAX_QUOTED_LENGTH {
         return None;
     }
     valid
         .into_iter()
         .filter_map(|name| {
-            let candidate = fold(name);
+            let candidate = normalized(name);
             let distance = damerau_levenshtein(&folded, &candidate);
             let near =
                 distance <= (candidate.chars().count() / 3).max(1) && distance < candidate.chars().count();

@@ -2,13 +2,15 @@
 
 use crate::scenario::{locate::DocumentTree, path::DocumentPath};
 
-use super::document_error::{DocumentError, DocumentErrors, MAX_PROBLEMS};
+use super::document_error::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceRange};
+
+type LocateFn = fn(&DocumentTree, &DocumentPath) -> SourceRange;
 
 /// Collects the problems of a file, so that one reading reports all of them.
 #[derive(Debug)]
 pub struct ErrorCollector<'a> {
-    pub(super) document: &'a DocumentTree,
-    pub(super) problems: Vec<DocumentError>,
+    document: &'a DocumentTree,
+    pub(in crate::scenario) problems: Vec<DocumentError>,
 }
 
 impl<'a> ErrorCollector<'a> {
@@ -22,9 +24,7 @@ impl<'a> ErrorCollector<'a> {
         path: impl Into<DocumentPath>,
         message: impl Into<String>,
     ) -> &mut DocumentError {
-        let path = path.into();
-        let range = self.document.value_range(&path);
-        self.add(DocumentError::new(path, message).at(range))
+        self.add(path.into(), message.into(), DocumentTree::value_range)
     }
 
     /// A problem with the key that ends `path`, or with the item, if it ends in a position.
@@ -33,26 +33,12 @@ impl<'a> ErrorCollector<'a> {
         path: impl Into<DocumentPath>,
         message: impl Into<String>,
     ) -> &mut DocumentError {
-        let path = path.into();
-        let range = self.document.key_range(&path);
-        self.add(DocumentError::new(path, message).at(range))
+        self.add(path.into(), message.into(), DocumentTree::key_range)
     }
 
-    /// A problem with the unknown `name` at `path`; its help is the nearest of the `valid` names, or all of them.
-    pub fn add_unknown_name<'n>(
-        &mut self,
-        path: &DocumentPath,
-        message: impl Into<String>,
-        name: &str,
-        valid: impl IntoIterator<Item = &'n str> + Clone,
-    ) -> &mut DocumentError {
-        let problem = DocumentError::new(path.clone(), message).at(self.document.value_range(path));
-        self.add(problem.did_you_mean(name, valid))
-    }
-
-    pub fn add(&mut self, problem: DocumentError) -> &mut DocumentError {
-        let index = self.problems.len();
-        self.problems.push(problem);
+    fn add(&mut self, path: DocumentPath, message: String, locate: LocateFn) -> &mut DocumentError {
+        let (index, range) = (self.problems.len(), locate(self.document, &path));
+        self.problems.push(DocumentError::new(path, message).at(range));
         &mut self.problems[index]
     }
 
@@ -60,22 +46,10 @@ impl<'a> ErrorCollector<'a> {
         self.document
     }
 
-    pub fn latest(&self) -> Option<&DocumentError> {
-        self.problems.last()
-    }
-
-    pub const fn len(&self) -> usize {
-        self.problems.len()
-    }
-
     /// True after [`MAX_PROBLEMS`]. A check that may find a problem in every value asks this first: each place costs a
     /// walk through the text.
     pub const fn is_full(&self) -> bool {
         self.problems.len() >= MAX_PROBLEMS
-    }
-
-    pub const fn is_empty(&self) -> bool {
-        self.problems.is_empty()
     }
 
     /// Fails with all problems in the order of the file, if there are any.

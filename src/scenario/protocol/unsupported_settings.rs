@@ -6,6 +6,7 @@ use crate::{
         SettingChange, WritePrecondition,
     },
     scenario::{
+        changed_commands::step_key,
         file::{PromoteStep, PromotionConfig},
         path::PathRef,
         resolve::{LevelUsage, PresetResolver},
@@ -92,37 +93,28 @@ impl PresetResolver<'_> {
     }
 
     fn check_setting(&mut self, setting: &SettingChange, at: PathRef) {
-        let (key, message, help) = match (&self.settings.protocol, setting) {
-            (Protocol::Primary(_), SettingChange::Copies(_)) => {
-                ("n", "there is no N under a primary", "every member of a replica set holds everything")
+        use ProtocolOption::{SemiSyncMode, SynchronousCommit};
+        let at = &at.key(step_key(setting));
+        let has_primary = matches!(self.settings.protocol, Protocol::Primary(_));
+        match setting {
+            SettingChange::Copies(_) if has_primary => {
+                let help = "every member of a replica set holds everything";
+                self.add_error(at, "there is no N under a primary", help);
             }
-            (Protocol::Primary(_), SettingChange::AntiEntropy(_)) => {
-                let message = "under a primary nothing is left to compare";
-                ("anti_entropy", message, "replicas follow their primary: remove it")
+            SettingChange::AntiEntropy(_) if has_primary => {
+                let help = "replicas follow their primary: remove it";
+                self.add_error(at, "under a primary nothing is left to compare", help);
             }
-            (_, SettingChange::Apply { .. }) => return self.require_sql(&at.key("apply")),
-            (_, SettingChange::StandbyNames(_)) => {
-                return self.require_sql(&at.key("synchronous_standby_names"));
-            }
-            (
-                _,
-                SettingChange::Protocol(
-                    rule @ (ProtocolOption::SynchronousCommit(_) | ProtocolOption::SemiSyncMode(_)),
-                ),
-            ) => {
-                return self.require_sql(&at.key(rule.key()));
-            }
-            (_, SettingChange::MinReplicas(_)) => return self.require_primary(&at.key("min_replicas")),
-            (_, SettingChange::MaxLag(_)) => return self.require_primary(&at.key("max_lag")),
-            (_, SettingChange::Protocol(rule)) if setting.needs_a_primary() => {
-                return self.require_primary(&at.key(rule.key()));
-            }
-            (Protocol::Primary(_), SettingChange::Protocol(rule)) => {
+            SettingChange::Apply { .. }
+            | SettingChange::StandbyNames(_)
+            | SettingChange::Protocol(SynchronousCommit(_) | SemiSyncMode(_)) => self.require_sql(at),
+            SettingChange::MinReplicas(_) | SettingChange::MaxLag(_) => self.require_primary(at),
+            SettingChange::Protocol(_) if setting.needs_a_primary() => self.require_primary(at),
+            SettingChange::Protocol(_) if has_primary => {
                 let help = "remove it: one primary orders the writes, and its replicas follow";
-                (rule.key(), "only replicas that are equals have this setting", help)
+                self.add_error(at, "only replicas that are equals have this setting", help);
             }
-            _ => return,
-        };
-        self.add_error(&at.key(key), message, help);
+            _ => {}
+        }
     }
 }

@@ -21,8 +21,7 @@ const DEFAULT_INTERVAL: SimDuration = SimDuration::millis(100);
 
 impl PresetResolver<'_> {
     pub(super) fn clients(&mut self, clients: &[ClientConfig], at: PathRef) -> Vec<ClientSpec> {
-        self.check_max(clients.len(), MAX_CLIENTS, "clients", at);
-        let all = clients.iter().enumerate().take(MAX_CLIENTS);
+        let all = self.up_to(clients, MAX_CLIENTS, "clients", at);
         let mut specs: Vec<ClientSpec> =
             all.filter_map(|(index, client)| self.add_client(client, &at.index(index))).collect();
         if specs.is_empty() {
@@ -36,14 +35,14 @@ impl PresetResolver<'_> {
     pub(super) fn add_client(&mut self, client: &ClientConfig, at: PathRef) -> Option<ClientSpec> {
         let named_at = at.key("name");
         self.check_name("client", &client.name, &named_at);
-        let has_left =
-            self.clients.find(&client.name).is_some_and(|it| self.departed.contains(&ClientId::at(it)));
-        if let Some(first) = self.client_name_paths.get(client.name.as_str()).filter(|_| !has_left) {
+        let is_present =
+            self.clients.find(&client.name).is_some_and(|it| !self.departed.contains(&ClientId::at(it)));
+        if let Some(first) = self.client_name_paths.get(&client.name).filter(|_| is_present) {
             self.add_duplicate_name(&client.name, &first.clone(), &named_at);
             return None;
         }
         let of_place = self.replicas.find(&client.name).is_some() || self.zones.contains_key(&*client.name);
-        if of_place || (self.clients.find(&client.name).is_some() && !has_left) {
+        if of_place || is_present {
             let what = if of_place { "replica or zone" } else { "client" };
             let message = format!("a {what} is called {} already", quoted(&client.name));
             self.add_error(&named_at, message, "give the client a name of its own");
@@ -69,36 +68,20 @@ impl PresetResolver<'_> {
             route: client.route.unwrap_or_default(),
         };
         self.check_guarantees(client, level, at);
-        ClientSpec {
-            timeout,
-            write_level: level,
-            read_level: level,
-            policy,
-            ..ClientSpec::new(&client.name, node)
-        }
+        let usual = ClientSpec::new(&client.name, node);
+        ClientSpec { timeout, write_level: level, read_level: level, policy, ..usual }
     }
 
     /// Reports guarantees that the client's mechanism cannot keep.
     fn check_guarantees(&mut self, client: &ClientConfig, level: Option<ConsistencyLevel>, at: PathRef) {
         match (client.by, client.route) {
-            (
-                Some(SessionMechanism::Sticky),
-                Some(
-                    RoutingPolicy::RoundRobin
-                    | RoutingPolicy::Random
-                    | RoutingPolicy::Nearest
-                    | RoutingPolicy::Fixed,
-                ),
-            ) => {
+            (Some(SessionMechanism::Sticky), Some(route)) if route != RoutingPolicy::Sticky => {
                 let help = "write `route: sticky`, leave the route out, or use `by: token`";
                 self.add_error(&at.key("route"), "only a sticky route stays with one server", help);
             }
             (Some(SessionMechanism::Quorum), _) => {
                 for (index, guarantee) in client.guarantees.iter().enumerate() {
-                    if matches!(
-                        guarantee,
-                        SessionGuarantee::MonotonicWrites | SessionGuarantee::WritesFollowReads
-                    ) {
+                    if !guarantee.is_read_guarantee() {
                         let message = "a quorum puts nothing in order between keys";
                         self.add_error(&at.key("guarantees").index(index), message, "use `by: token` for it");
                     }
@@ -114,10 +97,9 @@ impl PresetResolver<'_> {
 
     pub(super) fn workload(&mut self, workload: &WorkloadConfig, at: PathRef) -> WorkloadSpec {
         let skew = workload.skew.unwrap_or(0.0);
+        let interval = workload.rate.map(|rate| self.mean_interval(rate, &at.key("rate")));
         let mut spec = WorkloadSpec {
-            mean_interval: workload
-                .rate
-                .map_or(DEFAULT_INTERVAL, |rate| self.mean_interval(rate, &at.key("rate"))),
+            mean_interval: interval.unwrap_or(DEFAULT_INTERVAL),
             reads: workload.reads.unwrap_or(Probability::percent(50)),
             keys: self.workload_keys(workload.keys.as_ref(), &at.key("keys")),
             skew: self.number_within(skew, 0.0..=MAX_ZIPF_EXPONENT, "a skew", &at.key("skew")),

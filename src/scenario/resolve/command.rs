@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-use super::{LevelUsage, PresetResolver, key_id, script::ScriptState};
+use super::{LevelUsage, PresetResolver, script::ScriptState};
 
 /// The fields that all operations share: client, replica, key, level.
 pub(super) type OperationFields<'a> =
@@ -99,7 +99,7 @@ impl PresetResolver<'_> {
         let stamp = write.stamp.map(|stamp| Timestamp::at(self.offset(stamp, &at.key("stamp"))));
         let fields = (&write.by, &write.at, &*write.key, write.level);
         let action = KeyOperation::Write { value, context, stamp };
-        let operation = self.operation(fields, LevelUsage::Write, action, at);
+        let operation = self.operation(fields, action, at);
         let wait = write.wait.as_ref().map(|wait| self.wait(wait, &at.key("wait")));
         Command::Submit(ClientOperation { wait, ..operation })
     }
@@ -132,7 +132,7 @@ impl PresetResolver<'_> {
     }
 
     pub(super) fn read(&mut self, read: &ReadStep, at: PathRef) -> Command {
-        self.submit((&read.by, &read.at, &read.key, read.level), LevelUsage::Read, KeyOperation::Read, at)
+        Command::Submit(self.operation((&read.by, &read.at, &read.key, read.level), KeyOperation::Read, at))
     }
 
     fn delete(&mut self, delete: &DeleteStep, at: PathRef) -> Command {
@@ -140,26 +140,17 @@ impl PresetResolver<'_> {
         let fields = (&delete.by, &delete.at, &*delete.key, delete.level);
         let context = self.causal_context((delete.context.as_ref(), delete.if_absent, delete.if_version), at);
         let action = KeyOperation::Write { value: Value::Tombstone, context, stamp: None };
-        self.submit(fields, LevelUsage::Write, action, at)
+        Command::Submit(self.operation(fields, action, at))
     }
 
-    pub(super) fn submit(
+    pub(super) fn operation(
         &mut self,
         fields: OperationFields,
-        used: LevelUsage,
-        action: KeyOperation,
-        at: PathRef,
-    ) -> Command {
-        Command::Submit(self.operation(fields, used, action, at))
-    }
-
-    fn operation(
-        &mut self,
-        (client, replica, key, level): OperationFields,
-        used: LevelUsage,
         action: KeyOperation,
         at: PathRef,
     ) -> ClientOperation {
+        let (client, replica, key, level) = fields;
+        let used = if action == KeyOperation::Read { LevelUsage::Read } else { LevelUsage::Write };
         ClientOperation {
             client: client.as_deref().map_or(ClientId(0), |name| self.present_client(name, &at.key("by"))),
             node: replica.as_deref().map(|name| self.node(name, &at.key("at"))),
@@ -167,7 +158,7 @@ impl PresetResolver<'_> {
             key: if self.keys.list().len() < MAX_KEYS {
                 self.key(key, &at.key("key"))
             } else {
-                self.keys.find(key).map_or(KeyId(0), key_id)
+                self.keys.find(key).map_or(KeyId(0), KeyId::at)
             },
             action,
             level: level.map(|level| self.level(level, used, &at.key("level"))),
@@ -194,9 +185,8 @@ impl PresetResolver<'_> {
                 if let Some((node, first)) = nodes.iter().find_map(|node| Some((*node, seen.get(node)?))) {
                     let message =
                         format!("{} is in a group already", quoted(&self.replicas.list()[node.index()]));
-                    let first = first.clone();
                     let help = "a replica can only be on one side of a partition";
-                    self.add_related_error(&at, message, help, (&first, "here"));
+                    self.add_related_error(&at, message, help, (first, "here"));
                     continue;
                 }
                 seen.extend(nodes.iter().map(|node| (*node, at.path())));

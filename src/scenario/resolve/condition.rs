@@ -31,10 +31,8 @@ impl PresetResolver<'_> {
     fn test(&mut self, test: &ConditionFields, at: PathRef) -> Condition {
         match test {
             ConditionFields { converged: Some(converged), .. } => {
-                let at = at.key("converged");
-                Condition::Converged {
-                    within: converged.within.map(|span| self.span(span, &at.key("within"))),
-                }
+                let within = converged.within.map(|it| self.span(it, &at.key("converged").key("within")));
+                Condition::Converged { within }
             }
             ConditionFields { replica: Some(replica), .. } => {
                 let node = self.node(replica, &at.key("replica"));
@@ -91,13 +89,10 @@ impl PresetResolver<'_> {
             }
             ConditionFields { lacks: Some(lacks), .. } => {
                 let values = self.expected_values(lacks, &at.key("lacks"));
-                let mut parts: Vec<Condition> =
-                    values.into_iter().map(|value| replica(ReplicaCondition::Lacks(value))).collect();
-                match parts.len() {
-                    0 => not(replica(ReplicaCondition::Siblings(Vec::new()))),
-                    1 => parts.remove(0),
-                    _ => Condition::All(parts),
+                if values.is_empty() {
+                    return not(replica(ReplicaCondition::Siblings(Vec::new())));
                 }
+                all_of(values.into_iter().map(|value| replica(ReplicaCondition::Lacks(value))))
             }
             ConditionFields { siblings: Some(ExpectedSiblings::Count(limit)), .. } => {
                 replica(ReplicaCondition::SiblingCount(self.count_range(limit, &at.key("siblings"))))
@@ -131,11 +126,8 @@ impl PresetResolver<'_> {
         }
         let outcome = test.outcome.unwrap_or(ExpectedOutcome::Ok);
         if (kind, outcome) == (OperationKind::Write, ExpectedOutcome::Stale) {
-            self.add_error(
-                &at.key("outcome"),
-                "only a read can be stale",
-                "a write ends as `ok` or as `error`",
-            );
+            let help = "a write ends as `ok` or as `error`";
+            self.add_error(&at.key("outcome"), "only a read can be stale", help);
         }
         condition(OperationCondition::Outcome(outcome))
     }
@@ -194,7 +186,7 @@ impl PresetResolver<'_> {
             ExactOrBounds::Exactly(least) => reached(read(self, *least, at)),
             ExactOrBounds::Within(bounds) => {
                 let (at_least, at_most) = self.bounds(bounds, at, read);
-                both(at_least.map(reached), at_most.and_then(next).map(reached).map(not))
+                all_of(at_least.map(reached).into_iter().chain(at_most.and_then(next).map(reached).map(not)))
             }
         }
     }
@@ -239,11 +231,11 @@ impl PresetResolver<'_> {
                 ExactOrBounds::Within(bounds) => {
                     let (at_least, at_most) = self.bounds(bounds, &at, Self::span);
                     let below = at_least.filter(|least| least.0 > 0).map(|least| SimDuration(least.0 - 1));
-                    both(at_most.map(within), below.map(within).map(not))
+                    all_of(at_most.map(within).into_iter().chain(below.map(within).map(not)))
                 }
             });
         }
-        both(Some(Condition::All(parts)), None)
+        all_of(parts)
     }
 }
 
@@ -255,15 +247,8 @@ fn not(condition: Condition) -> Condition {
     Condition::Not(Box::new(condition))
 }
 
-/// Joins two optional conditions; a list of one is that one.
-fn both(first: Option<Condition>, second: Option<Condition>) -> Condition {
-    let mut parts: Vec<Condition> = first.into_iter().chain(second).collect();
-    match parts.pop() {
-        Some(Condition::All(mut only)) if parts.is_empty() && only.len() == 1 => only.remove(0),
-        Some(only) if parts.is_empty() => only,
-        last => {
-            parts.extend(last);
-            Condition::All(parts)
-        }
-    }
+/// A list of one is that one.
+fn all_of(parts: impl IntoIterator<Item = Condition>) -> Condition {
+    let mut parts = Vec::from_iter(parts);
+    if parts.len() == 1 { parts.remove(0) } else { Condition::All(parts) }
 }

@@ -14,7 +14,7 @@ use crate::{
     },
 };
 
-use super::{LevelUsage, PresetResolver, command::OperationFields, key_id};
+use super::{PresetResolver, command::OperationFields};
 
 impl PresetResolver<'_> {
     /// Sorted by key, so that the order in the file does not matter.
@@ -33,7 +33,7 @@ impl PresetResolver<'_> {
             };
             let Some(key) = self.keys.find(name) else { continue };
             kinds[key] = kind;
-            initial.push((key_id(key), value));
+            initial.push((KeyId::at(key), value));
         }
         initial.sort_by_key(|(key, _)| *key);
         // A plain value needs no mention.
@@ -51,25 +51,20 @@ impl PresetResolver<'_> {
             (ValueKind::GrowCounter, Value::Number(self.counter_amount(*start, &at.key("g_counter")).into()))
         } else if let Some(elements) = set {
             let at = at.key("set");
-            self.check_max(elements.len(), MAX_ELEMENTS, "elements", &at);
-            let elements = elements.iter().take(MAX_ELEMENTS).enumerate();
+            let elements = self.up_to(elements, MAX_ELEMENTS, "elements", &at);
             let elements: Vec<Value> = elements.map(|(i, e)| self.value(e, &at.index(i))).collect();
             (ValueKind::Set, Value::set(elements))
         } else {
             let value = register.as_ref().map(|literal| self.value(literal, &at.key("register")));
             let policy = policy.map(|policy| match versions {
                 None => self.with_sibling_tracking(policy),
-                Some(VersionVectorKind::Vector) if policy == ConflictResolution::Siblings => {
-                    ConflictResolution::VectorSiblings
-                }
-                Some(VersionVectorKind::Dotted) if policy == ConflictResolution::Siblings => {
-                    ConflictResolution::Siblings
-                }
-                Some(_) => {
+                Some(_) if policy != ConflictResolution::Siblings => {
                     let help = "write `policy: siblings`, or leave `versions` out";
                     self.add_error(&at.key("versions"), "there are no siblings to tell apart", help);
                     policy
                 }
+                Some(VersionVectorKind::Vector) => ConflictResolution::VectorSiblings,
+                Some(VersionVectorKind::Dotted) => ConflictResolution::Siblings,
             });
             let kind = policy.map_or(ValueKind::Value, ValueKind::Register);
             (kind, value.unwrap_or(Value::Tombstone))
@@ -82,13 +77,10 @@ impl PresetResolver<'_> {
     }
 
     fn counter_amount(&mut self, amount: u64, at: PathRef) -> u32 {
-        match u32::try_from(amount) {
-            Ok(amount) if amount <= MAX_AMOUNT => amount,
-            _ => {
-                self.add_error(at, "that is too much to count", "1000000000 is the most");
-                1
-            }
-        }
+        u32::try_from(amount).ok().filter(|amount| *amount <= MAX_AMOUNT).unwrap_or_else(|| {
+            self.add_error(at, "that is too much to count", "1000000000 is the most");
+            1
+        })
     }
 
     pub(super) fn update_counter(
@@ -119,22 +111,19 @@ impl PresetResolver<'_> {
         let (_, _, name, _) = asked;
         let kind = self.kind(name);
         if !kind.supports(&update) {
-            let key = quoted(name);
-            let (message, help) = match (kind, &update) {
+            let make_it = |kind: &str| format!("make it one: `data: {{{name}: {{{kind}}}}}`");
+            let (complaint, help) = match (kind, &update) {
                 (ValueKind::GrowCounter, CrdtUpdate::Decrement(_)) => {
-                    (format!("{key} only grows: it cannot be decremented"), "make it a `counter`".to_owned())
+                    ("only grows: it cannot be decremented", "make it a `counter`".to_owned())
                 }
-                (_, CrdtUpdate::Increment(_) | CrdtUpdate::Decrement(_)) => (
-                    format!("{key} is no counter"),
-                    format!("make it one: `data: {{{name}: {{counter: 0}}}}`"),
-                ),
-                (_, CrdtUpdate::Add(_) | CrdtUpdate::Remove(_)) => {
-                    (format!("{key} is no set"), format!("make it one: `data: {{{name}: {{set: []}}}}`"))
+                (_, CrdtUpdate::Increment(_) | CrdtUpdate::Decrement(_)) => {
+                    ("is no counter", make_it("counter: 0"))
                 }
+                (_, CrdtUpdate::Add(_) | CrdtUpdate::Remove(_)) => ("is no set", make_it("set: []")),
             };
-            self.add_error(&at.key("key"), message, help);
+            self.add_error(&at.key("key"), format!("{} {complaint}", quoted(name)), help);
         }
-        self.submit(asked, LevelUsage::Write, KeyOperation::Update(update), at)
+        Command::Submit(self.operation(asked, KeyOperation::Update(update), at))
     }
 
     /// A counter or a set is not written and not deleted.
@@ -151,7 +140,7 @@ impl PresetResolver<'_> {
     }
 
     fn kind(&self, key: &str) -> ValueKind {
-        self.keys.find(key).map(|key| self.settings.kind(key_id(key))).unwrap_or_default()
+        self.keys.find(key).map(|key| self.settings.kind(KeyId::at(key))).unwrap_or_default()
     }
 
     /// Reports settings of `versions` that need siblings where there are none, or that truncate a history which `winner` needs.
@@ -159,12 +148,9 @@ impl PresetResolver<'_> {
         let cluster = BorrowedPath::Root.key("cluster");
         let at = cluster.key("versions");
         let conflicts = self.settings.conflicts;
-        let keeps =
-            |kind: &ValueKind| matches!(kind, ValueKind::Register(ConflictResolution::VectorSiblings));
-        if self.sibling_tracking == ConflictResolution::VectorSiblings
-            && conflicts != self.sibling_tracking
-            && !self.settings.kinds.iter().any(keeps)
-        {
+        let vector = ConflictResolution::VectorSiblings;
+        let is_used = conflicts == vector || self.settings.kinds.contains(&ValueKind::Register(vector));
+        if self.sibling_tracking == vector && !is_used {
             let help = "write `conflicts: siblings` beside `versions`";
             self.add_error(&at.key("kind"), "one vector for all siblings, and nothing keeps siblings", help);
         }

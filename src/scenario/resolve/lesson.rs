@@ -7,7 +7,7 @@ use crate::scenario::{
     file::{self, Lesson, StepConfig},
     limits::MAX_STEPS,
     path::{BorrowedPath, PathRef},
-    problem::quoted,
+    problem::{quoted, suggestion},
     terms::TERMS,
 };
 
@@ -27,8 +27,8 @@ impl PresetResolver<'_> {
         let known = |name: &String| TERMS.iter().any(|term| term.name == name);
         for (index, name) in lesson.terms.iter().enumerate().filter(|(_, name)| !known(name)) {
             let message = format!("help has no word {}", quoted(name));
-            let path = at.key("terms").index(index).path();
-            self.report.add_unknown_name(&path, message, name, TERMS.iter().map(|term| term.name));
+            let help = suggestion(name, TERMS.iter().map(|term| term.name));
+            self.report.add_at_value(&at.key("terms").index(index), message).help = help;
         }
         self.check_sentences(steps);
         self.check_questions(steps);

@@ -13,32 +13,31 @@ use crate::{
         },
         limits::{MAX_DIRECTED_LINKS, MAX_LINKS, MAX_POINTS, MAX_SIGMA, PARETO_SHAPES},
         path::PathRef,
-        problem::quoted,
+        problem::{quoted, suggestion},
         units::write_share,
     },
 };
 
-use super::PresetResolver;
+use super::{PresetResolver, resolver::NumberedItems};
 
+/// The stand-in for a distribution with a problem.
+const NO_DELAY: LatencyDistribution = LatencyDistribution::Fixed(SimDuration::ZERO);
 /// The latency of links where the preset states none.
 const DEFAULT_LATENCY: SimDuration = SimDuration::millis(80);
 
 impl PresetResolver<'_> {
     pub(super) fn network(&mut self, network: &NetworkConfig, at: PathRef) -> net::Network {
-        let latency = network.latency.as_ref();
+        let latency = network.latency.as_ref().unwrap_or(&LatencyConfig::Fixed(DEFAULT_LATENCY));
         let profile = LinkProfile {
-            delay: latency.map_or(LatencyDistribution::Fixed(DEFAULT_LATENCY), |latency| {
-                self.delay(latency, &at.key("latency"))
-            }),
+            delay: self.delay(latency, &at.key("latency")),
             loss: network.loss.unwrap_or(Probability::NEVER),
             duplicate: network.duplicate.unwrap_or(Probability::NEVER),
             order: network.reorder.map_or(DeliveryOrder::Unordered, delivery_order),
         };
         let mut built = net::Network::new(self.replicas.list().len(), profile);
         let at = at.key("links");
-        self.check_max(network.links.len(), MAX_LINKS, "links", &at);
         let mut named = 0;
-        for (index, link) in network.links.iter().enumerate().take(MAX_LINKS) {
+        for (index, link) in self.up_to(&network.links, MAX_LINKS, "links", &at) {
             let at = at.index(index);
             let (between, from, to) = (link.between.clone(), link.from.clone(), link.to.clone());
             let pairs = self.directed_links(&LinkEndpoints { between, from, to }, &at);
@@ -102,7 +101,7 @@ impl PresetResolver<'_> {
         let what = if self.zones.is_empty() { "replica" } else { "replica or zone" };
         let valid = self.replicas.iter().chain(self.zones.keys().map(|zone| &**zone));
         let message = format!("no {what} is called {}", quoted(name));
-        self.report.add_unknown_name(&at.path(), message, name, valid);
+        self.report.add_at_value(at, message).help = suggestion(name, valid);
         None
     }
 
@@ -140,10 +139,8 @@ impl PresetResolver<'_> {
         } else if let Some(pareto) = &distribution.pareto {
             let at = at.key("pareto");
             let scale = self.span(pareto.scale, &at.key("scale"));
-            LatencyDistribution::Pareto {
-                scale,
-                shape: self.number_within(pareto.shape, PARETO_SHAPES, "a shape", &at.key("shape")),
-            }
+            let shape = self.number_within(pareto.shape, PARETO_SHAPES, "a shape", &at.key("shape"));
+            LatencyDistribution::Pareto { scale, shape }
         } else if let Some(parts) = &distribution.mixture {
             self.mixture(parts, &at.key("mixture"))
         } else if let Some(empirical) = &distribution.empirical {
@@ -154,49 +151,36 @@ impl PresetResolver<'_> {
                             `laggard link FILE` puts the figures into a link";
                 self.add_error(&at.key("measured"), "no file of latencies is opened here", help);
             }
-            LatencyDistribution::Fixed(SimDuration::ZERO)
+            NO_DELAY
         }
     }
 
     fn mixture(&mut self, parts: &[MixtureComponent], at: PathRef) -> LatencyDistribution {
-        self.check_point_count(parts.len(), "part", at);
-        let mut drawn: Vec<(Probability, LatencyDistribution)> = Vec::new();
-        for (index, part) in parts.iter().enumerate().take(MAX_POINTS) {
-            let at = at.index(index);
-            drawn.push((part.weight, self.delay(&part.of, &at.key("of"))));
+        let mut drawn = Vec::new();
+        for (index, part) in self.points(parts, "part", at) {
+            drawn.push((part.weight, self.delay(&part.of, &at.index(index).key("of"))));
         }
         let sum: u64 = drawn.iter().map(|(weight, _)| u64::from(weight.per_million())).sum();
         if sum != u64::from(Probability::ALWAYS.per_million()) && !drawn.is_empty() {
             let percent = write_share(u32::try_from(sum).unwrap_or(u32::MAX));
             self.add_error(at, format!("the weights sum up to {percent}"), "they must sum up to 100%");
         }
-        if drawn.is_empty() {
-            LatencyDistribution::Fixed(SimDuration::ZERO)
-        } else {
-            LatencyDistribution::Mixture(drawn.into())
-        }
+        if drawn.is_empty() { NO_DELAY } else { LatencyDistribution::Mixture(drawn.into()) }
     }
 
     fn empirical(&mut self, empirical: &EmpiricalDistribution, at: PathRef) -> LatencyDistribution {
-        if let Some(samples) = &empirical.samples {
-            let at = at.key("samples");
-            self.check_point_count(samples.len(), "sample", &at);
-            let samples = samples.iter().enumerate().take(MAX_POINTS);
-            let samples: Vec<SimDuration> =
-                samples.map(|(index, sample)| self.span(*sample, &at.index(index))).collect();
-            if !samples.is_empty() {
-                return LatencyDistribution::Empirical(samples.into());
-            }
-        } else if let Some(quantiles) = &empirical.quantiles {
-            return self.quantiles(quantiles, &at.key("quantiles"));
-        }
-        LatencyDistribution::Fixed(SimDuration::ZERO)
+        let Some(samples) = &empirical.samples else {
+            return self.quantiles(empirical.quantiles.as_deref().unwrap_or_default(), &at.key("quantiles"));
+        };
+        let at = at.key("samples");
+        let samples = self.points(samples, "sample", &at);
+        let samples: Vec<_> = samples.map(|(index, sample)| self.span(*sample, &at.index(index))).collect();
+        if samples.is_empty() { NO_DELAY } else { LatencyDistribution::Empirical(samples.into()) }
     }
 
     fn quantiles(&mut self, quantiles: &[Quantile], at: PathRef) -> LatencyDistribution {
-        self.check_point_count(quantiles.len(), "quantile", at);
         let mut points: BTreeMap<Probability, SimDuration> = BTreeMap::new();
-        for (index, quantile) in quantiles.iter().enumerate().take(MAX_POINTS) {
+        for (index, quantile) in self.points(quantiles, "quantile", at) {
             let at = at.index(index);
             let (share, span) = (quantile.at, self.span(quantile.is, &at.key("is")));
             if let Some((last_share, last)) = points.iter().next_back() {
@@ -211,16 +195,18 @@ impl PresetResolver<'_> {
             points.insert(share, span);
         }
         if points.is_empty() {
-            return LatencyDistribution::Fixed(SimDuration::ZERO);
+            NO_DELAY
+        } else {
+            LatencyDistribution::Quantiles(points.into_iter().collect())
         }
-        LatencyDistribution::Quantiles(points.into_iter().collect())
     }
 
-    fn check_point_count(&mut self, count: usize, what: &str, at: PathRef) {
-        if count == 0 {
+    /// The points of a distribution; reports none, and too many.
+    fn points<'i, T>(&mut self, points: &'i [T], what: &str, at: PathRef) -> NumberedItems<'i, T> {
+        if points.is_empty() {
             self.add_error(at, format!("there is no {what}"), format!("give at least one {what}"));
         }
-        self.check_max(count, MAX_POINTS, &format!("{what}s"), at);
+        self.up_to(points, MAX_POINTS, &format!("{what}s"), at)
     }
 }
 

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use crate::{
-    base::{ClientId, NodeId, SimDuration},
+    base::{ClientId, NodeId},
     scenario::{
         GameLevel, Goal, MoveRule, ReplicaSpec,
         file::{LeastMoves, MoveConfig, MoveFields, MoveKind, PlayConfig, Preset, SignedDuration, TurnKind},
         limits::MAX_STEPS,
         path::{BorrowedPath, PathRef},
-        problem::quoted,
+        problem::{quoted, suggestion},
         rules::command_actions,
     },
 };
@@ -32,26 +32,23 @@ impl PresetResolver<'_> {
         let (actions, at) = (play.actions.as_ref()?, top.key("play"));
         let known = command_actions();
         for (index, name) in actions.iter().enumerate().filter(|(_, name)| !known.contains(&name.as_str())) {
-            let (path, message) =
-                (at.key("actions").index(index).path(), format!("{} is no action", quoted(name)));
-            self.report.add_unknown_name(&path, message, name, known.iter().copied());
+            let message = format!("{} is no action", quoted(name));
+            let help = suggestion(name, known.iter().copied());
+            self.report.add_at_value(&at.key("actions").index(index), message).help = help;
         }
         if !preset.script.is_empty() {
             let help = "each submission is the script; put your own under `play.solution`, and first values under `data`";
             self.add_error(&top.key("script"), "a challenge has no script", help);
         }
         self.check_play(play, (preset, MAX_STEPS), &at);
+        let solution = play.solution.as_deref().unwrap_or_default();
         Some(Goal {
             text: play.goal.trim_end().into(),
             client: ClientId(0),
             actions: play.moves as usize,
             reached: self.condition(&play.reached, &at.key("reached")),
             hints: self.hint_texts(&play.hints, &at.key("hints")),
-            solution: self.script(
-                play.solution.as_deref().unwrap_or_default(),
-                replicas,
-                &at.key("solution"),
-            ),
+            solution: self.script(solution, replicas, &at.key("solution")),
             line: self.source_line(&at.path()).0,
         })
     }
@@ -82,10 +79,9 @@ impl PresetResolver<'_> {
             goal: play.goal.trim_end().into(),
             reached: self.condition(&play.reached, &at.key("reached")),
             max_moves: play.moves as usize,
-            least_moves: if let Some(LeastMoves::Count(count)) = play.least {
-                Some(count as usize)
-            } else {
-                None
+            least_moves: match play.least {
+                Some(LeastMoves::Count(count)) => Some(count as usize),
+                Some(LeastMoves::Never(_)) | None => None,
             },
             rules: rules.map(|(index, rule)| self.move_rule(rule, &at.key("allow").index(index))).collect(),
             turns: play.turns.clone().unwrap_or_else(|| vec![TurnKind::Story, TurnKind::Data]),
@@ -106,11 +102,8 @@ impl PresetResolver<'_> {
             self.add_error(&at.key("moves"), "nobody can move", "allow at least 1 move");
         }
         if preset.lesson.is_some() {
-            self.add_error(
-                at,
-                "a lesson cannot have `play`",
-                "a lesson's own task stands under `lesson.goal`",
-            );
+            let help = "a lesson's own task stands under `lesson.goal`";
+            self.add_error(at, "a lesson cannot have `play`", help);
         }
     }
 
@@ -120,11 +113,8 @@ impl PresetResolver<'_> {
     }
 
     pub(super) fn hint_texts(&mut self, hints: &[String], at: PathRef) -> Vec<Arc<str>> {
-        hints
-            .iter()
-            .enumerate()
-            .filter_map(|(index, hint)| self.paragraph(Some(hint), &at.index(index)))
-            .collect()
+        let hints = hints.iter().enumerate();
+        hints.filter_map(|(index, hint)| self.paragraph(Some(hint), &at.index(index))).collect()
     }
 
     fn move_rule(&mut self, config: &MoveConfig, at: PathRef) -> MoveRule {
@@ -146,18 +136,15 @@ impl PresetResolver<'_> {
         if by.is_some_and(|by| by.0 == 0 || by.0 < 0 && kind != MoveKind::Clock) {
             self.add_error(&at.key("by"), "this move would do nothing", "give it a time such as 5s");
         }
+        let node = |(index, name): (usize, &String)| self.node(name, &at.key("at").index(index));
         let mut replicas: Vec<NodeId> = match &names {
-            Some(names) => names
-                .iter()
-                .enumerate()
-                .map(|(index, name)| self.node(name, &at.key("at").index(index)))
-                .collect(),
+            Some(names) => names.iter().enumerate().map(node).collect(),
             None => (0..self.replicas.list().len()).map(NodeId::at).collect(),
         };
         replicas.sort_unstable();
         replicas.dedup();
         self.check_text(say.as_deref().unwrap_or_default(), &at.key("say"), LineMode::One);
-        let duration: Option<SimDuration> = duration.map(|span| self.span(span, &at.key("for")));
+        let duration = duration.map(|span| self.span(span, &at.key("for")));
         MoveRule { kind, replicas, duration, amount, text: say.map(Into::into) }
     }
 }

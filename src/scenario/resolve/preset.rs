@@ -23,7 +23,7 @@ use crate::{
     },
 };
 
-use super::{LineMode, PresetResolver, key_id, resolver::NameTable};
+use super::{LineMode, PresetResolver, resolver::NameTable};
 
 /// The one key of a preset that names none.
 const DEFAULT_KEY: &str = "x";
@@ -118,7 +118,7 @@ impl PresetResolver<'_> {
             allowed_actions: preset.play.as_ref().and_then(|play| play.actions.clone()),
             phones: preset.phones.unwrap_or_default(),
             seed: Seed(preset.seed.unwrap_or(0)),
-            focus: key_id(focus),
+            focus: KeyId::at(focus),
             replicas,
             settings,
             network,
@@ -132,9 +132,8 @@ impl PresetResolver<'_> {
     }
 
     fn expectations(&mut self, preset: &Preset, at: PathRef) -> Vec<Expectation> {
-        self.check_max(preset.expect.len(), MAX_EXPECTATIONS, "expectations", at);
         let mut expectations = Vec::new();
-        for (index, condition) in preset.expect.iter().enumerate().take(MAX_EXPECTATIONS) {
+        for (index, condition) in self.up_to(&preset.expect, MAX_EXPECTATIONS, "expectations", at) {
             let at = at.index(index);
             let (line, text) = self.source_line(&at.path());
             expectations.push(Expectation { condition: self.condition(condition, &at), line, text });
@@ -162,8 +161,7 @@ impl PresetResolver<'_> {
             self.declare_key(key, &top.key("keys").index(index));
         }
         let data = top.key("data");
-        let locations = self.report.document();
-        for key in locations.keys_in_order(&DocumentPath::root().key("data")) {
+        for key in self.report.document().keys_in_order(&data.path()) {
             self.declare_key(key, &data.key(key));
         }
         let script = top.key("script");
@@ -202,11 +200,9 @@ impl PresetResolver<'_> {
             if named.contains(key.as_str()) {
                 continue;
             }
-            let near = nearest(key, named.iter().copied());
-            let help = near.map_or_else(
-                || "give it a value under `data`; or name it under `keys`, if it is to have none".to_owned(),
-                |near| format!("did you mean {}?", quoted(near)),
-            );
+            let near = nearest(key, named.iter().copied()).map(|it| format!("did you mean {}?", quoted(it)));
+            let usual = "give it a value under `data`; or name it under `keys`, if it is to have none";
+            let help = near.as_deref().unwrap_or(usual);
             let message = format!("nothing ever writes {}", quoted(key));
             self.add_error(&script.index(index).key("read").key("key"), message, help);
         }
@@ -252,7 +248,7 @@ impl PresetResolver<'_> {
         if count >= MAX_KEYS {
             // Reported once. The name stays unknown, which is harmless after a problem.
             let message = format!("there are more than {} keys", group_digits(MAX_KEYS));
-            if self.report.latest().is_none_or(|problem| problem.message != message) {
+            if self.report.problems.last().is_none_or(|problem| problem.message != message) {
                 self.add_error(at, message, "a run has no more keys than that");
             }
             return;
@@ -280,7 +276,7 @@ impl PresetResolver<'_> {
         if names.is_empty() {
             self.add_error(at, "the workload touches no key", "name at least one, or leave `keys` out");
         }
-        let mut ids: Vec<_> = names.iter().filter_map(|name| self.keys.find(name)).map(key_id).collect();
+        let mut ids: Vec<_> = names.iter().filter_map(|name| self.keys.find(name)).map(KeyId::at).collect();
         let count = ids.len();
         let mut seen = BTreeSet::new();
         ids.retain(|id| seen.insert(*id));

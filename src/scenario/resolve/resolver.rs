@@ -11,7 +11,7 @@ use crate::{
         file::{Literal, SignedDuration, VersionVectorConfig},
         limits::{MAX_NAME_LENGTH, MAX_SPAN, MAX_VALUE_LENGTH, MIN_PERIOD},
         path::{DocumentPath, PathRef},
-        problem::{ErrorCollector, quoted},
+        problem::{ErrorCollector, quoted, suggestion},
         units::{group_digits, write_duration},
         what_if::PresetChange,
     },
@@ -43,6 +43,9 @@ pub(crate) struct PresetResolver<'a> {
 
 /// A message and its help.
 pub(crate) type ErrorText = (&'static str, &'static str);
+
+/// The items of a list, each with its index.
+pub(super) type NumberedItems<'a, T> = std::iter::Enumerate<std::slice::Iter<'a, T>>;
 
 /// The section of one protocol.
 pub(crate) trait ProtocolConfig {
@@ -103,6 +106,15 @@ impl NameTable {
         self.index.get(name).copied()
     }
 
+    /// The index of `name`. If there is none: 0, after a problem that begins with `complaint`.
+    fn look_up(&self, name: &str, complaint: &str, report: &mut ErrorCollector<'_>, at: PathRef) -> usize {
+        self.find(name).unwrap_or_else(|| {
+            let message = format!("{complaint} {}", quoted(name));
+            report.add_at_value(at, message).help = suggestion(name, self.iter());
+            0
+        })
+    }
+
     pub(crate) fn list(&self) -> &[Arc<str>] {
         &self.list
     }
@@ -123,22 +135,12 @@ impl PresetResolver<'_> {
 
     /// The replica called `name`; the first, after a problem, if there is none.
     pub(crate) fn node(&mut self, name: &str, at: PathRef) -> NodeId {
-        if let Some(index) = self.replicas.find(name) {
-            return NodeId::at(index);
-        }
-        let message = format!("no replica is called {}", quoted(name));
-        self.report.add_unknown_name(&at.path(), message, name, self.replicas.iter());
-        NodeId(0)
+        NodeId::at(self.replicas.look_up(name, "no replica is called", &mut self.report, at))
     }
 
     /// The client called `name`; the first, after a problem, if there is none.
     pub(super) fn client(&mut self, name: &str, at: PathRef) -> ClientId {
-        if let Some(index) = self.clients.find(name) {
-            return ClientId::at(index);
-        }
-        let message = format!("no client is called {}", quoted(name));
-        self.report.add_unknown_name(&at.path(), message, name, self.clients.iter());
-        ClientId(0)
+        ClientId::at(self.clients.look_up(name, "no client is called", &mut self.report, at))
     }
 
     /// The client called `name`; a problem if it has left by now.
@@ -153,13 +155,15 @@ impl PresetResolver<'_> {
     /// The key called `name`, which the data, the script or the preset's own `key` must name.
     pub(super) fn key(&mut self, name: &str, at: PathRef) -> KeyId {
         if let Some(index) = self.keys.find(name) {
-            return key_id(index);
+            return KeyId::at(index);
         }
-        let message = format!("nothing here has a key {}", quoted(name));
-        let problem = self.report.add_unknown_name(&at.path(), message, name, self.keys.iter());
-        problem.help.get_or_insert_with(|| {
-            "name it under `data`, write it in the script, or make it the `key` of the preset".to_owned()
-        });
+        let help = suggestion(name, self.keys.iter());
+        let usual = "name it under `data`, write it in the script, or make it the `key` of the preset";
+        self.add_error(
+            at,
+            format!("nothing here has a key {}", quoted(name)),
+            help.as_deref().unwrap_or(usual),
+        );
         KeyId(0)
     }
 
@@ -231,6 +235,18 @@ impl PresetResolver<'_> {
             let message = format!("{} {what} are too many", group_digits(count));
             self.add_error(at, message, format!("{} are the most", group_digits(max)));
         }
+    }
+
+    /// The first `max` items of a list; reports a longer one.
+    pub(super) fn up_to<'i, T>(
+        &mut self,
+        items: &'i [T],
+        max: usize,
+        what: &str,
+        at: PathRef,
+    ) -> NumberedItems<'i, T> {
+        self.check_max(items.len(), max, what, at);
+        items[..items.len().min(max)].iter().enumerate()
     }
 
     pub(crate) fn span(&mut self, span: SimDuration, at: PathRef) -> SimDuration {
@@ -305,8 +321,4 @@ impl PresetResolver<'_> {
         self.add_error(at, format!("{what} of {number} is out of range"), help);
         *bounds.start()
     }
-}
-
-pub(super) fn key_id(index: usize) -> KeyId {
-    KeyId(u32::try_from(index).unwrap_or(u32::MAX))
 }

@@ -14,7 +14,7 @@ use crate::{
         },
         limits::{MAX_SPAN, MAX_STEPS},
         path::{DocumentPath, PathRef},
-        problem::quoted,
+        problem::{quoted, suggestion},
     },
 };
 
@@ -24,6 +24,7 @@ use super::{LineMode, PresetResolver};
 const PAUSE: SimDuration = SimDuration::secs(1);
 
 /// The effects of earlier steps that later steps depend on.
+#[derive(Default)]
 pub(super) struct ScriptState {
     /// The choices of the latest `predict`, by letter.
     choices: Option<BTreeMap<char, Vec<Value>>>,
@@ -44,17 +45,11 @@ impl PresetResolver<'_> {
         replicas: &[ReplicaSpec],
         at: PathRef,
     ) -> Vec<ScriptStep> {
-        self.check_max(steps.len(), MAX_STEPS, "steps", at);
         self.collect_partition_names(steps);
-        let mut state = ScriptState {
-            choices: None,
-            last_at: None,
-            labels: BTreeMap::new(),
-            skews: replicas.iter().map(|replica| replica.skew).collect(),
-            workload: None,
-        };
+        let skews = replicas.iter().map(|replica| replica.skew).collect();
+        let mut state = ScriptState { skews, ..ScriptState::default() };
         let mut script: Vec<ScriptStep> = Vec::with_capacity(steps.len());
-        for (index, step) in steps.iter().enumerate().take(MAX_STEPS) {
+        for (index, step) in self.up_to(steps, MAX_STEPS, "steps", at) {
             let at = at.index(index);
             self.check_text(step.note.as_deref().unwrap_or_default(), &at.key("note"), LineMode::Many);
             let mut timing = self.timing(step, &mut state, &at);
@@ -129,15 +124,9 @@ impl PresetResolver<'_> {
             return *step;
         }
         let message = format!("no earlier step has the label {}", quoted(label));
-        if state.labels.is_empty() {
-            self.add_error(
-                at,
-                message,
-                "write this name as `label` beside the step from which the time counts",
-            );
-        } else {
-            self.report.add_unknown_name(&at.path(), message, label, state.labels.keys().map(String::as_str));
-        }
+        let usual = "write this name as `label` beside the step from which the time counts";
+        let help = suggestion(label, state.labels.keys().map(String::as_str));
+        self.report.add_at_value(at, message).help = help.or(state.labels.is_empty().then(|| usual.into()));
         0
     }
 
@@ -186,17 +175,15 @@ impl PresetResolver<'_> {
                 let choices = self.choices(&choices, state, &at.key("choices"));
                 StepAction::Predict { question: question.trim_end().into(), choices }
             }
-            step => match self.command(step, state, at) {
-                Some(command) => match &step.answer {
-                    Some(letter) => StepAction::Request {
-                        command,
-                        returns: self.write_answer(letter, state, &at.key("answer")),
-                    },
-                    None => StepAction::Do(command),
-                },
+            step => match (self.command(step, state, at), &step.answer) {
+                (Some(command), Some(letter)) => {
+                    let returns = self.write_answer(letter, state, &at.key("answer"));
+                    StepAction::Request { command, returns }
+                }
+                (Some(command), None) => StepAction::Do(command),
                 // A note by itself takes no time.
-                None if step.note.is_some() => StepAction::Pause(SimDuration::ZERO),
-                None => return Vec::new(),
+                (None, _) if step.note.is_some() => StepAction::Pause(SimDuration::ZERO),
+                (None, _) => return Vec::new(),
             },
         }]
     }
@@ -243,18 +230,12 @@ impl PresetResolver<'_> {
         for (letter, outcome) in written {
             let at = at.key(letter);
             let values = self.expected_values(outcome, &at);
-            let mut letters = letter.chars();
-            match (letters.next(), letters.next()) {
-                (Some(letter), None) if letter.is_alphanumeric() => {
-                    let text = PredictionChoice::describe(&values).into();
-                    choices.push(PredictionChoice { letter, text });
-                    outcomes.insert(letter, values);
-                }
-                _ => {
-                    let message = format!("{} is not a letter", quoted(letter));
-                    self.report.add_at_key(&at, message).help =
-                        Some("a choice is called by one letter or digit, such as `a`".to_owned());
-                }
+            if let Some(letter) = letter.parse::<char>().ok().filter(|letter| letter.is_alphanumeric()) {
+                choices.push(PredictionChoice { letter, text: PredictionChoice::describe(&values).into() });
+                outcomes.insert(letter, values);
+            } else {
+                let problem = self.report.add_at_key(&at, format!("{} is not a letter", quoted(letter)));
+                problem.help = Some("a choice is called by one letter or digit, such as `a`".to_owned());
             }
         }
         let is_offered = |text: &str| choices.iter().any(|choice| *choice.text == *text);
@@ -274,9 +255,7 @@ impl PresetResolver<'_> {
             self.add_error(at, "no question was asked before", help);
             return None;
         };
-        let mut letters = letter.chars();
-        let only = letters.next().filter(|_| letters.next().is_none());
-        let values = only.and_then(|letter| choices.get(&letter)).cloned();
+        let values = letter.parse::<char>().ok().and_then(|letter| choices.get(&letter)).cloned();
         if values.is_none() {
             let letters: Vec<String> = choices.keys().map(|letter| quoted(&letter.to_string())).collect();
             let message = format!("{} is not a choice of the latest `predict`", quoted(letter));
@@ -342,7 +321,7 @@ impl PresetResolver<'_> {
             }
             let message = format!("no partition is called {}", quoted(name));
             let valid = self.partitions.iter().chain(["all"]);
-            self.report.add_unknown_name(&at.path(), message, name, valid);
+            self.report.add_at_value(at, message).help = suggestion(name, valid);
         }
         Command::Heal(HealTarget::Named(Arc::from(name)))
     }

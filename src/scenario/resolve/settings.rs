@@ -19,7 +19,7 @@ use crate::{
         },
         limits::{MAX_LATENCY_PERCENT, MAX_REPLICAS, MAX_SET_LINKS},
         path::{BorrowedPath, PathRef},
-        problem::quoted,
+        problem::{quoted, suggestion},
     },
 };
 
@@ -188,7 +188,7 @@ impl PresetResolver<'_> {
         for name in written.keys().filter(|name| !zones.contains_key(name.as_str())) {
             let message = format!("no replica stands in zone {}", quoted(name));
             let valid = zones.keys().map(|zone| &**zone);
-            self.report.add_unknown_name(&at.key(name).path(), message, name, valid);
+            self.report.add_at_value(&at.key(name), message).help = suggestion(name, valid);
         }
         let mut copies = Vec::new();
         for (name, members) in &zones {
