@@ -116,23 +116,16 @@ impl PresetResolver<'_> {
         }
         let pairs = self.directed_links(link, &at);
         let known = |name: &String| self.replicas.find(name).map(NodeId::at);
-        let scopes = match &link.between {
-            Some([one, other])
-                if let (Some(one), Some(other), 2) = (known(one), known(other), pairs.len()) =>
-            {
-                vec![LinkSelector::Between(one, other)]
-            }
-            _ => {
-                self.check_max(pairs.len(), MAX_SET_LINKS, "links for one step", &at);
-                let scope = |(from, to): (NodeId, NodeId)| LinkSelector::OneWay { from, to };
-                pairs.into_iter().take(MAX_SET_LINKS).map(scope).collect()
-            }
+        let scopes = if let Some([one, other]) = &link.between
+            && let (Some(one), Some(other), 2) = (known(one), known(other), pairs.len())
+        {
+            vec![LinkSelector::Between(one, other)]
+        } else {
+            let pairs = self.up_to(&pairs, MAX_SET_LINKS, "links for one step", &at);
+            pairs.map(|(_, &(from, to))| LinkSelector::OneWay { from, to }).collect()
         };
-        let command = |scope, change: &LinkChange| Command::SetLink { scope, change: change.clone() };
-        scopes
-            .into_iter()
-            .flat_map(|scope| changes.iter().map(move |change| command(scope, change)))
-            .collect()
+        let commands = |scope| changes.iter().cloned().map(move |change| Command::SetLink { scope, change });
+        scopes.into_iter().flat_map(commands).collect()
     }
 
     /// The changes of a link, in the order in which they apply.
