@@ -23,12 +23,12 @@ mod visited_states;
 mod witness;
 mod zones;
 
+pub use super::backtracking::ExhaustedResource;
 pub use parallel::{
     ConsistencyCheck, HistoryVerdict, ObjectVerdict, OverallVerdict, Progress, ThreadCount, judge,
     judge_with_progress,
 };
 pub use problem::Budget;
-pub use search::ExhaustedResource;
 pub use sequential::judge_together;
 pub use witness::{Minimality, Witness};
 

@@ -25,7 +25,7 @@ mod register_history;
 
 pub(crate) use atomic::{SmallestK, UnknownAtomicity, atomic, smallest_k};
 pub use decide::ConsistencyModel;
-pub(crate) use decide::{OrderSearchResult, decide};
+pub(crate) use decide::decide;
 pub use incremental::{ConsistencyChecker, MAX_K};
 pub(crate) use register_history::{RegisterAction, RegisterHistory, RegisterOperation};
 

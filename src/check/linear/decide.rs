@@ -2,12 +2,13 @@
 //! a second, small one looks only at operations near the one where the first got stuck.
 
 use super::{
+    ExhaustedResource,
     initial::initial_candidates,
     machine::{CounterState, RegisterState, SetState, StateMachine, TextState},
     plan::SearchPlan,
     problem::{Budget, EncodedAction, EncodedOperation, ObjectEncoding, known_by},
     relevance::relevant,
-    search::{ExhaustedResource, LinearizationResult, LinearizationSearch},
+    search::{LinearizationResult, LinearizationSearch},
     zones,
 };
 

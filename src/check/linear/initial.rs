@@ -10,8 +10,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
+    ExhaustedResource,
     problem::{Budget, EncodedAction, EncodedOperation, ObjectEncoding},
-    search::ExhaustedResource,
 };
 
 /// An initial value to try.

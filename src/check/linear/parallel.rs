@@ -13,10 +13,10 @@ use std::{
 };
 
 use super::{
-    Budget,
+    Budget, ExhaustedResource,
     decide::{CheckMethod, decide},
     problem::EncodedHistory,
-    search::{ExhaustedResource, LinearizationResult},
+    search::LinearizationResult,
     witness::{self, Witness, shrink},
 };
 use crate::check::history::{History, ObjectHistory};

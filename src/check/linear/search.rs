@@ -16,12 +16,7 @@ use super::{
     problem::{Budget, EncodedAction},
     visited_states::{UsedOperationSets, VisitedStates},
 };
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ExhaustedResource {
-    Steps,
-    Memory,
-}
+use crate::check::backtracking::ExhaustedResource;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum LinearizationResult {

@@ -7,11 +7,8 @@ use std::{
     collections::{BTreeSet, VecDeque},
 };
 
-use super::{
-    decide::OrderSearchResult,
-    register_history::{RegisterAction, RegisterOperation},
-};
-use crate::check::backtracking::{OrderPrefix, has_order};
+use super::register_history::{RegisterAction, RegisterOperation};
+use crate::check::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, search_order};
 
 /// Writes are known by their index in `calls`, and the value at the beginning by the index after the last.
 struct AtomicityPrefix<'a> {
@@ -28,7 +25,6 @@ struct AtomicityPrefix<'a> {
     seen: BTreeSet<(usize, Vec<usize>, VecDeque<usize>)>,
     /// The operations in their order, each with the write that it pushed out of the last k.
     trail: Vec<(usize, Option<usize>)>,
-    steps: u64,
 }
 
 /// Decides whether `calls`, all on one key, are k-atomic; tries at most `steps` writes.
@@ -45,14 +41,13 @@ pub(crate) fn atomic(calls: &[RegisterOperation], k: usize, steps: u64) -> Order
         pending_reads: vec![0; calls.len() + 1],
         seen: BTreeSet::new(),
         trail: Vec::new(),
-        steps,
     };
     for call in 0..calls.len() {
         if let Some(source) = prefix.source(call) {
             prefix.pending_reads[source] += 1;
         }
     }
-    has_order(&mut prefix).into()
+    search_order(&mut prefix, steps).0
 }
 
 /// The smallest k up to `max_k` with which `calls` are k-atomic.
@@ -61,7 +56,7 @@ pub(crate) fn smallest_k(calls: &[RegisterOperation], max_k: usize, steps: u64) 
         match atomic(calls, k, steps) {
             OrderSearchResult::Order => return Ok(k),
             OrderSearchResult::NoOrder => {}
-            OrderSearchResult::Exhausted => return Err(UnknownAtomicity::Exhausted { on: k }),
+            OrderSearchResult::Exhausted(_) => return Err(UnknownAtomicity::Exhausted { on: k }),
         }
     }
     Err(UnknownAtomicity::Larger)
@@ -117,8 +112,6 @@ impl AtomicityPrefix<'_> {
 }
 
 impl OrderPrefix for AtomicityPrefix<'_> {
-    type Exhausted = ();
-
     fn append_reads(&mut self) -> bool {
         loop {
             let reads =
@@ -133,7 +126,7 @@ impl OrderPrefix for AtomicityPrefix<'_> {
     }
 
     /// Writes that may come next, the first to return last.
-    fn choices(&mut self) -> Result<Vec<usize>, ()> {
+    fn choices(&mut self, _: &mut u64) -> Result<Vec<usize>, ExhaustedResource> {
         let done = |call: &&usize| self.done[**call];
         let beyond = self.by_invocation[self.done_prefix..].iter().filter(done).copied().collect();
         let is_new = self.seen.insert((self.done_prefix, beyond, self.last.clone()));
@@ -144,11 +137,6 @@ impl OrderPrefix for AtomicityPrefix<'_> {
         let mut writes = self.candidates(|call| self.calls[call].is_write());
         writes.sort_by_key(|call| Reverse(self.calls[*call].returned.unwrap_or(u64::MAX)));
         Ok(writes)
-    }
-
-    fn spend(&mut self) -> Result<(), ()> {
-        self.steps = self.steps.checked_sub(1).ok_or(())?;
-        Ok(())
     }
 
     fn append(&mut self, call: usize) -> bool {

@@ -3,14 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{
-    ConsistencyModel, OrderSearchResult, RegisterAction, RegisterHistory, RegisterOperation, atomic,
-};
+use super::{ConsistencyModel, RegisterAction, RegisterHistory, RegisterOperation, atomic};
 use crate::{
     action::{KeyOperation, SessionGuarantee},
     base::{KeyId, NodeId, RunPosition, WriteId},
     check::{
         Evidence, PropertyVerdict, Verdict, VerdictSubject,
+        backtracking::OrderSearchResult,
         history::HistoryOutcome,
         pluralize,
         run_history::{FirstReturns, RunHistory, RunOperation, writer_at},

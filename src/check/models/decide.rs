@@ -6,7 +6,7 @@ use std::{cmp::Reverse, collections::BTreeSet};
 use super::register_history::{
     Cycle, PartialOrder, RegisterAction, RegisterOperation, session_order, set_bits,
 };
-use crate::check::backtracking::{OrderPrefix, has_order};
+use crate::check::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, search_order};
 
 /// What an order of operations must keep, the weakest first: what breaks one breaks those after it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,20 +28,6 @@ impl ConsistencyModel {
             Self::Causal => "causal",
             Self::Sequential => "sequential",
         }
-    }
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum OrderSearchResult {
-    Order,
-    NoOrder,
-    /// The search spent its budget first.
-    Exhausted,
-}
-
-impl From<Result<bool, ()>> for OrderSearchResult {
-    fn from(found: Result<bool, ()>) -> Self {
-        found.map_or(Self::Exhausted, |found| if found { Self::Order } else { Self::NoOrder })
     }
 }
 
@@ -85,7 +71,7 @@ fn find_orders(
         match find_order(calls, &among, &relation, steps) {
             OrderSearchResult::Order => {}
             OrderSearchResult::NoOrder => return Ok(OrderSearchResult::NoOrder),
-            OrderSearchResult::Exhausted => found = OrderSearchResult::Exhausted,
+            spent @ OrderSearchResult::Exhausted(_) => found = spent,
         }
     }
     Ok(found)
@@ -114,7 +100,6 @@ struct RelationPrefix<'a> {
     seen: BTreeSet<(Vec<u64>, Vec<Option<u32>>)>,
     /// The operations in their order, each with the write that its key showed before.
     trail: Vec<(usize, Option<u32>)>,
-    steps: u64,
 }
 
 /// Looks for an order of the operations `among`; tries at most `steps` writes.
@@ -134,7 +119,6 @@ fn find_order(
         pending_reads: vec![0; calls.len() + keys],
         seen: BTreeSet::new(),
         trail: Vec::new(),
-        steps,
     };
     for call in among {
         prefix.done[call / 64] &= !(1 << (call % 64));
@@ -142,7 +126,7 @@ fn find_order(
             *prefix.pending_reads_of(calls[*call].key, source) += 1;
         }
     }
-    has_order(&mut prefix).into()
+    search_order(&mut prefix, steps).0
 }
 
 impl RelationPrefix<'_> {
@@ -162,8 +146,6 @@ impl RelationPrefix<'_> {
 }
 
 impl OrderPrefix for RelationPrefix<'_> {
-    type Exhausted = ();
-
     fn append_reads(&mut self) -> bool {
         loop {
             let mut reads = self.candidates();
@@ -181,7 +163,7 @@ impl OrderPrefix for RelationPrefix<'_> {
     }
 
     /// Writes that replace a value which no read still needs, the first to be invoked last.
-    fn choices(&mut self) -> Result<Vec<usize>, ()> {
+    fn choices(&mut self, _: &mut u64) -> Result<Vec<usize>, ExhaustedResource> {
         if !self.seen.insert((self.done.clone(), self.current_writes.clone())) {
             return Ok(Vec::new());
         }
@@ -193,11 +175,6 @@ impl OrderPrefix for RelationPrefix<'_> {
         });
         writes.sort_by_key(|call| Reverse(self.calls[*call].invoked));
         Ok(writes)
-    }
-
-    fn spend(&mut self) -> Result<(), ()> {
-        self.steps = self.steps.checked_sub(1).ok_or(())?;
-        Ok(())
     }
 
     fn append(&mut self, call: usize) -> bool {

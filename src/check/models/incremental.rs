@@ -3,17 +3,20 @@
 //! PRAM and causal are exact; the searches for a sequential order and for k take at most [`STEPS`] steps. Verdicts on
 //! unchanged histories and windows are cached.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    ConsistencyModel, OrderSearchResult, RegisterHistory, RegisterOperation, SmallestK, UnknownAtomicity,
+    ConsistencyModel, RegisterHistory, RegisterOperation, SmallestK, UnknownAtomicity,
     checkable_history::{CheckableHistory, NOTHING_READ, STEPS_TO_SHRINK},
     decide, smallest_k,
 };
 use crate::{
     action::SessionGuarantee,
     base::{KeyId, RunPosition},
-    check::{Ledger, PropertyVerdict, Verdict, VerdictSubject, run_history::RunHistory, summary::MAX_KEYS},
+    check::{
+        Ledger, PropertyVerdict, Verdict, VerdictSubject, backtracking::OrderSearchResult,
+        run_history::RunHistory, summary::MAX_KEYS,
+    },
     sim::Simulation,
 };
 
@@ -49,6 +52,14 @@ fn is_model(judged: &PropertyVerdict) -> bool {
     matches!(judged.subject, VerdictSubject::Model(_))
 }
 
+/// The largest k that is certainly too small; 0 if there is none.
+fn ruled_out(k: SmallestK) -> usize {
+    match k {
+        Ok(k) | Err(UnknownAtomicity::Exhausted { on: k }) => k - 1,
+        Err(UnknownAtomicity::Larger) => MAX_K,
+    }
+}
+
 impl ConsistencyChecker {
     /// Every verdict at the present instant, those of the ledger and those of the models. `line` is the number of the
     /// timeline's line: a new one clears the known violations.
@@ -60,8 +71,7 @@ impl ConsistencyChecker {
     ) -> Vec<PropertyVerdict> {
         let mut all = ledger.verdicts(simulation);
         for judged in self.model_verdicts((history, line), simulation) {
-            let same = |other: &PropertyVerdict| other.subject == judged.subject;
-            if let Some(known) = all.iter_mut().find(|other| same(other)) {
+            if let Some(known) = all.iter_mut().find(|other| other.subject == judged.subject) {
                 *known = judged;
                 continue;
             }
@@ -85,22 +95,17 @@ impl ConsistencyChecker {
         // Without a read no client can tell anything.
         let unseen =
             pram == Verdict::Holds || matches!(&pram, Verdict::Unknown(why) if why.starts_with(NOTHING_READ));
-        match pram {
-            _ if unseen => {
-                for judged in all.iter_mut().filter(|judged| is_part(judged) && is_violated(judged)) {
-                    judged.says = format!("{}: at the replicas; no client could tell by values", judged.says);
-                }
+        let is_broken = |judged: &PropertyVerdict| is_part(judged) && is_violated(judged);
+        if unseen {
+            for judged in all.iter_mut().filter(|judged| is_broken(judged)) {
+                judged.says = format!("{}: at the replicas; no client could tell by values", judged.says);
             }
-            Verdict::Violated(_) if !all.iter().any(|judged| is_part(judged) && is_violated(judged)) => {
-                let has_come = |judged: &PropertyVerdict| judged.location.is_some_and(|(at, _)| at <= now);
-                let blamed = self.violations.iter().find(|judged| is_part(judged) && has_come(judged));
-                for judged in all.iter_mut() {
-                    if let Some(blamed) = blamed.filter(|blamed| blamed.subject == judged.subject) {
-                        *judged = blamed.clone();
-                    }
-                }
-            }
-            _ => {}
+        } else if matches!(pram, Verdict::Violated(_))
+            && !all.iter().any(is_broken)
+            && let Some(blamed) = self.violations_by(now).find(|judged| is_part(judged))
+            && let Some(judged) = all.iter_mut().find(|judged| judged.subject == blamed.subject)
+        {
+            *judged = blamed.clone();
         }
     }
 
@@ -145,62 +150,56 @@ impl ConsistencyChecker {
         judged
     }
 
-    /// A violation that was found earlier, if it happened before the present instant.
-    fn known_violation(
-        &self,
-        subject: VerdictSubject,
-        checkable: &CheckableHistory,
-    ) -> Option<PropertyVerdict> {
-        let now = checkable.simulation.position();
-        let is_past = |judged: &&PropertyVerdict| judged.location.is_some_and(|(at, _)| at <= now);
-        self.violations.iter().filter(is_past).find(|judged| judged.subject == subject).cloned()
+    /// The violations that were found earlier and had happened by `now`.
+    fn violations_by(&self, now: RunPosition) -> impl Iterator<Item = &PropertyVerdict> {
+        self.violations.iter().filter(move |judged| judged.location.is_some_and(|(at, _)| at <= now))
+    }
+
+    fn known_violation(&self, subject: VerdictSubject, simulation: &Simulation) -> Option<PropertyVerdict> {
+        self.violations_by(simulation.position()).find(|judged| judged.subject == subject).cloned()
     }
 
     fn check_all_keys(&mut self, checkable: &CheckableHistory) -> Vec<PropertyVerdict> {
-        let starts = checkable.window_starts();
         let mut windows = BTreeMap::new();
-        for start in &starts {
-            let calls = RegisterHistory::of(&checkable.calls, |place| checkable.in_window(*start, place)).all;
-            let known = self.windows.remove(start).filter(|(known, _)| *known == calls);
-            windows.insert(*start, known.unwrap_or_else(|| (calls.clone(), Self::check_window(&calls))));
+        for start in checkable.window_starts() {
+            let calls = RegisterHistory::of(&checkable.calls, |place| checkable.in_window(start, place)).all;
+            let known = self.windows.remove(&start).filter(|(known, _)| *known == calls);
+            windows.insert(start, known.unwrap_or_else(|| (calls.clone(), Self::check_window(&calls))));
         }
         self.windows = windows;
         let mut evidence: Vec<u32> = Vec::new();
-        ConsistencyModel::ALL
-            .into_iter()
-            .map(|model| {
-                if let Some(known) = self.known_violation(VerdictSubject::Model(model), checkable) {
-                    return known;
-                }
-                let results = || starts.iter().map(|start| (start, self.windows[start].1[model as usize]));
-                let violated = results().find(|(_, result)| *result == OrderSearchResult::NoOrder);
-                if let Some((start, _)) = violated {
-                    // The evidence against the weaker model contains evidence against this one.
-                    let inside = |place: &u32| checkable.in_window(*start, *place).is_some();
-                    let narrow = !evidence.is_empty() && evidence.iter().all(inside);
-                    let among = |place: u32| {
-                        let chosen = !narrow || evidence.contains(&place);
-                        checkable.in_window(*start, place).filter(|_| chosen)
-                    };
-                    let calls = RegisterHistory::of(&checkable.calls, among);
-                    let violated = |calls: &RegisterHistory| {
-                        decide(&calls.all, model, STEPS_TO_SHRINK) == OrderSearchResult::NoOrder
-                    };
-                    evidence = calls.evidence(violated);
-                    let says = checkable.violation_text(model, &evidence);
-                    let judged = checkable.violated(VerdictSubject::Model(model), &evidence, says);
-                    if model == ConsistencyModel::Pram {
-                        let subject = VerdictSubject::Guarantee(checkable.violated_guarantee(&evidence));
-                        self.violations.push(PropertyVerdict { subject, ..judged.clone() });
-                    }
-                    self.violations.push(judged.clone());
-                    return judged;
-                }
-                let given_up =
-                    results().filter(|(_, result)| *result == OrderSearchResult::Exhausted).count();
-                checkable.model_not_violated(model, given_up, starts.len())
-            })
-            .collect()
+        ConsistencyModel::ALL.map(|model| self.check_model(model, &mut evidence, checkable)).into()
+    }
+
+    /// `evidence` is that against the weaker model, if there is some. It contains the evidence against this one, which
+    /// replaces it.
+    fn check_model(
+        &mut self,
+        model: ConsistencyModel,
+        evidence: &mut Vec<u32>,
+        checkable: &CheckableHistory,
+    ) -> PropertyVerdict {
+        if let Some(known) = self.known_violation(VerdictSubject::Model(model), checkable.simulation) {
+            return known;
+        }
+        let results = || self.windows.iter().map(|(start, (_, results))| (*start, results[model as usize]));
+        let Some((start, _)) = results().find(|(_, result)| *result == OrderSearchResult::NoOrder) else {
+            let given_up = results().filter(|(_, result)| *result != OrderSearchResult::Order).count();
+            return checkable.model_not_violated(model, given_up, self.windows.len());
+        };
+        let in_window = |place: u32| checkable.in_window(start, place);
+        let narrow = !evidence.is_empty() && evidence.iter().all(|place| in_window(*place).is_some());
+        let among = |place: u32| in_window(place).filter(|_| !narrow || evidence.contains(&place));
+        *evidence = RegisterHistory::of(&checkable.calls, among)
+            .evidence(|calls| decide(&calls.all, model, STEPS_TO_SHRINK) == OrderSearchResult::NoOrder);
+        let says = checkable.violation_text(model, evidence);
+        let judged = checkable.violated(VerdictSubject::Model(model), evidence, says);
+        if model == ConsistencyModel::Pram {
+            let subject = VerdictSubject::Guarantee(checkable.violated_guarantee(evidence));
+            self.violations.push(PropertyVerdict { subject, ..judged.clone() });
+        }
+        self.violations.push(judged.clone());
+        judged
     }
 
     /// If the strongest model has an order, the weaker ones have.
@@ -213,12 +212,10 @@ impl ConsistencyChecker {
     }
 
     fn check_each_key(&mut self, checkable: &CheckableHistory) -> Vec<PropertyVerdict> {
-        let mut keys: Vec<u32> =
-            checkable.calls.iter().filter(|call| !call.is_write()).map(|call| call.key).collect();
-        keys.sort_unstable();
-        keys.dedup();
+        let reads = checkable.calls.iter().filter(|call| !call.is_write());
+        let keys: BTreeSet<KeyId> = reads.map(|call| KeyId(call.key)).collect();
         let mut judged = Vec::new();
-        for key in keys.into_iter().map(KeyId) {
+        for key in keys {
             let of_key = |place: u32| Some(checkable.calls[place as usize]).filter(|call| call.key == key.0);
             let calls = RegisterHistory::of(&checkable.calls, of_key);
             let known = self.keys.remove(&key).filter(|(known, _)| *known == calls.all);
@@ -233,15 +230,10 @@ impl ConsistencyChecker {
     }
 
     fn check_linearizable(&mut self, keys: &[CheckedKey], checkable: &CheckableHistory) -> PropertyVerdict {
-        if let Some(known) = self.known_violation(VerdictSubject::Linearizable, checkable) {
+        if let Some(known) = self.known_violation(VerdictSubject::Linearizable, checkable.simulation) {
             return known;
         }
-        let needs_more = |k: SmallestK| match k {
-            Ok(k) => k > 1,
-            Err(UnknownAtomicity::Larger) => true,
-            Err(UnknownAtomicity::Exhausted { on }) => on > 1,
-        };
-        if let Some((_, _, calls)) = keys.iter().find(|(_, k, _)| needs_more(*k)) {
+        if let Some((_, _, calls)) = keys.iter().find(|(_, k, _)| ruled_out(*k) > 0) {
             let evidence = CheckableHistory::minimal_evidence(calls, 1);
             let says = "no order of these, each between its question and its answer, explains the reads";
             let judged = checkable.violated(VerdictSubject::Linearizable, &evidence, says.into());
@@ -260,15 +252,11 @@ impl ConsistencyChecker {
         let subject = VerdictSubject::Atomicity(*key);
         let count = calls.all.iter().filter(|call| !call.is_write()).count();
         let reads = if count == 1 { "its one read".to_owned() } else { format!("each of its {count} reads") };
-        let ruled_out = match k {
-            Ok(1) | Err(UnknownAtomicity::Exhausted { on: 1 }) => {
-                let says = format!("k = 1: one order in which {reads} returns the last write");
-                return checkable.not_violated(subject, &says, usize::from(k.is_err()), count);
-            }
-            Ok(k) => k - 1,
-            Err(UnknownAtomicity::Larger) => MAX_K,
-            Err(UnknownAtomicity::Exhausted { on }) => on - 1,
-        };
+        let ruled_out = ruled_out(*k);
+        if ruled_out == 0 {
+            let says = format!("k = 1: one order in which {reads} returns the last write");
+            return checkable.not_violated(subject, &says, usize::from(k.is_err()), count);
+        }
         let evidence = CheckableHistory::minimal_evidence(calls, ruled_out);
         let part = if checkable.forgotten > 0 { ", of what is remembered" } else { "" };
         let says = match k {

@@ -4,11 +4,9 @@ mod atomic;
 mod hand_made;
 mod laws;
 
-use crate::check::dice::Dice;
+use crate::check::{backtracking::OrderSearchResult, dice::Dice};
 
-use super::{
-    ConsistencyModel, OrderSearchResult, RegisterAction, RegisterHistory, RegisterOperation, decide,
-};
+use super::{ConsistencyModel, RegisterAction, RegisterHistory, RegisterOperation, decide};
 
 const PLENTY: u64 = 1_000_000;
 
@@ -115,6 +113,6 @@ fn found(calls: &[RegisterOperation], model: ConsistencyModel) -> bool {
     match decide(&RegisterHistory::full(calls).all, model, PLENTY) {
         OrderSearchResult::Order => true,
         OrderSearchResult::NoOrder => false,
-        OrderSearchResult::Exhausted => panic!("spent on {calls:?}"),
+        OrderSearchResult::Exhausted(_) => panic!("spent on {calls:?}"),
     }
 }

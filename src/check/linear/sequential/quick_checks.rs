@@ -3,17 +3,16 @@
 //! One of them looks at reads of values that only one write can have left. If the order that these reads force has a cycle,
 //! `check::models` finds it without a search. It ignores all other reads.
 
-use super::{CombinedHistory, ObjectOperation, search::SearchOutcome};
+use super::{CombinedHistory, ObjectOperation};
 use crate::check::{
+    backtracking::{OrderSearchResult, SearchOutcome},
     history::{History, ObjectAction, ObjectHistory, Operation},
     linear::{
         Budget, ConsistencyCheck, HistoryVerdict, ObjectVerdict, ThreadCount, Witness, judge,
         problem::{EncodedAction, EncodedHistory, ObjectEncoding},
         witness::{self, contradiction_text, minimize},
     },
-    models::{
-        ConsistencyModel, OrderSearchResult, RegisterAction, RegisterHistory, RegisterOperation, decide,
-    },
+    models::{ConsistencyModel, RegisterAction, RegisterHistory, RegisterOperation, decide},
 };
 
 /// The steps to find that every key is linearizable, to try a smaller witness, and to try all of them.
@@ -45,9 +44,9 @@ pub fn judge_together(history: &History, budget: Budget, threads: ThreadCount) -
         let (found, spent) = combined.has_order(&all, budget);
         steps += spent;
         match found {
-            Ok(true) => ObjectVerdict::Holds,
-            Ok(false) => combined.violated(all, (history, &together), budget),
-            Err(spent) => ObjectVerdict::Exhausted(spent),
+            OrderSearchResult::Order => ObjectVerdict::Holds,
+            OrderSearchResult::NoOrder => combined.violated(all, (history, &together), budget),
+            OrderSearchResult::Exhausted(spent) => ObjectVerdict::Exhausted(spent),
         }
     };
     let judged = HistoryVerdict {
@@ -109,7 +108,7 @@ impl CombinedHistory {
             _ => None,
         });
         let budget = Budget { steps: TRY_STEPS, ..budget };
-        witnesses.into_iter().find(|kept| self.has_order(kept, budget).0 == Ok(false))
+        witnesses.into_iter().find(|kept| self.has_order(kept, budget).0 == OrderSearchResult::NoOrder)
     }
 
     /// Operations that have no order because what their reads force is a cycle. Maybe not the fewest.
@@ -159,7 +158,7 @@ impl CombinedHistory {
             }
             let (found, steps) = self.has_order(kept, Budget { steps: TRY_STEPS.min(left), ..budget });
             left = left.saturating_sub(steps + kept.len() as u64);
-            found.ok().map(|order| !order)
+            (!matches!(found, OrderSearchResult::Exhausted(_))).then_some(found == OrderSearchResult::NoOrder)
         });
         let operations: Vec<usize> = kept.into_iter().map(|place| place as usize).collect();
         let object = &together.objects[0];

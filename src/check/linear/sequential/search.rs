@@ -8,14 +8,13 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use crate::check::{
-    backtracking::{self, OrderPrefix},
+    backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, SearchOutcome, search_order},
     linear::{
         Budget,
         initial::{InitialCandidate, initial_candidates},
         machine::{CounterState, RegisterState, SetState, StateMachine, TextState},
         problem::{EncodedAction, EncodedOperation, ObjectEncoding},
         relevance::relevant,
-        search::ExhaustedResource,
         visited_states::{UsedOperationSets, VisitedStates},
     },
 };
@@ -116,12 +115,8 @@ struct SequentialPrefix<'a> {
     seen: VisitedStates,
     nothing_used: UsedOperationSets,
     key: Vec<u64>,
-    steps: u64,
-    budget: Budget,
+    max_bytes: usize,
 }
-
-/// True if there is an order; with the steps that the search took.
-pub(in crate::check::linear) type SearchOutcome = (Result<bool, ExhaustedResource>, u64);
 
 /// Tries every combination of the objects' initial values, within one budget.
 pub(super) fn has_order(
@@ -141,7 +136,7 @@ pub(super) fn has_order(
     for (kind, (ops, processes)) in kinds.iter().zip(&of_object) {
         match initial_candidates((kind, ops), |index| processes[index], budget) {
             Ok(found) => candidates.push(found.into_iter().collect()),
-            Err(spent) => return (Err(spent), budget.steps),
+            Err(spent) => return (OrderSearchResult::Exhausted(spent), budget.steps),
         }
     }
     let mut chosen = vec![0; kinds.len()];
@@ -152,11 +147,11 @@ pub(super) fn has_order(
         let (found, steps) = search(&known, entries, Budget { steps, ..budget });
         spent += steps + entries.len() as u64;
         let next = (0..kinds.len()).find(|object| chosen[*object] + 1 < candidates[*object].len());
-        let (Ok(false), Some(next)) = (found, next) else { return (found, spent) };
+        let (OrderSearchResult::NoOrder, Some(next)) = (found, next) else { return (found, spent) };
         chosen[..next].fill(0);
         chosen[next] += 1;
     }
-    (Err(ExhaustedResource::Steps), spent)
+    (OrderSearchResult::Exhausted(ExhaustedResource::Steps), spent)
 }
 
 fn state_machine<'a>(kind: &'a ObjectEncoding, ops: &[EncodedOperation]) -> Box<dyn StateMachine + 'a> {
@@ -189,16 +184,18 @@ fn search(kinds: &[ObjectEncoding], entries: &[ObjectOperation], budget: Budget)
         seen: VisitedStates::new(lanes.all.len() + kinds.len()),
         nothing_used: UsedOperationSets::new(),
         key: Vec::new(),
-        steps: 0,
-        budget,
+        max_bytes: budget.memory,
     };
     for (number, lane) in lanes.all.iter().enumerate() {
         for step in lane {
             prefix.count_uses(number, step, 1);
         }
     }
-    let found = if prefix.is_value_missing() { Ok(false) } else { backtracking::has_order(&mut prefix) };
-    (found, prefix.steps)
+    if prefix.is_value_missing() {
+        (OrderSearchResult::NoOrder, 0)
+    } else {
+        search_order(&mut prefix, budget.steps)
+    }
 }
 
 impl RemainingUses {
@@ -260,8 +257,6 @@ impl SequentialPrefix<'_> {
 }
 
 impl OrderPrefix for SequentialPrefix<'_> {
-    type Exhausted = ExhaustedResource;
-
     fn append_reads(&mut self) -> bool {
         let mut lane = 0;
         // Lanes in a row without such a read: each read that is appended may let other lanes go on.
@@ -283,26 +278,18 @@ impl OrderPrefix for SequentialPrefix<'_> {
         (0..self.lanes.required).all(|lane| self.next_step(lane).is_none())
     }
 
-    fn choices(&mut self) -> Result<Vec<usize>, ExhaustedResource> {
+    fn choices(&mut self, steps: &mut u64) -> Result<Vec<usize>, ExhaustedResource> {
         self.key.clear();
         self.key.extend(self.taken.iter().map(|taken| *taken as u64));
         self.key.extend(self.objects.iter_mut().map(|object| object.state()));
         // A key has two words beside its window.
         self.key.extend([0, 0]);
         let (_, is_new) = self.seen.insert(&self.key, 0, &self.nothing_used);
-        self.steps += 1 + self.lanes.all.len() as u64 / 16;
-        if self.seen.bytes() > self.budget.memory {
+        *steps += 1 + self.lanes.all.len() as u64 / 16;
+        if self.seen.bytes() > self.max_bytes {
             return Err(ExhaustedResource::Memory);
         }
         Ok(if is_new { self.ready_changes() } else { Vec::new() })
-    }
-
-    fn spend(&mut self) -> Result<(), ExhaustedResource> {
-        if self.steps >= self.budget.steps {
-            return Err(ExhaustedResource::Steps);
-        }
-        self.steps += 1;
-        Ok(())
     }
 
     fn append(&mut self, lane: usize) -> bool {

@@ -2,9 +2,9 @@
 
 use super::*;
 use crate::check::linear::{
+    ExhaustedResource,
     decide::keep_only,
     problem::EncodedHistory,
-    search::ExhaustedResource,
     witness::{Minimality, shrink},
     zones,
 };

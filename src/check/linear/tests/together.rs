@@ -5,6 +5,7 @@ use super::{
     laws::{KINDS, history},
     *,
 };
+use crate::check::backtracking::OrderSearchResult::{NoOrder, Order};
 
 /// Two objects of one kind, used by up to three processes, each of which may do several things at a time.
 fn whole(seed: u64) -> CombinedHistory {
@@ -62,12 +63,13 @@ fn all_objects_together_are_judged_as_the_definition_says() {
         let whole = whole(seed);
         let all: Vec<u32> = (0..).take(whole.entries.len()).collect();
         let expected = by_definition(&whole);
-        assert_eq!(whole.has_order(&all, Budget::default()).0, Ok(expected), "history {seed}: {whole:?}");
+        let result = if expected { Order } else { NoOrder };
+        assert_eq!(whole.has_order(&all, Budget::default()).0, result, "history {seed}: {whole:?}");
         let circle = whole.find_cycle();
         counts[usize::from(expected)][usize::from(circle.is_some())] += 1;
         if let Some(kept) = circle {
             assert!(!expected, "history {seed}: {kept:?} of {whole:?}");
-            assert_eq!(whole.has_order(&kept, Budget::default()).0, Ok(false), "history {seed}: {kept:?}");
+            assert_eq!(whole.has_order(&kept, Budget::default()).0, NoOrder, "history {seed}: {kept:?}");
         }
     }
     assert!(counts[0][0] > 200 && counts[0][1] > 50 && counts[1][0] > 200, "{counts:?}");

@@ -105,7 +105,7 @@ fn a_spent_budget_is_no_verdict() {
         let calls = RegisterHistory::full(calls).all;
         for model in ConsistencyModel::ALL {
             match decide(&calls, model, 1) {
-                OrderSearchResult::Exhausted => spent += 1,
+                OrderSearchResult::Exhausted(_) => spent += 1,
                 told => assert_eq!(told, decide(&calls, model, PLENTY), "history {seed}"),
             }
         }
