@@ -6,7 +6,7 @@ use super::{
 };
 use HistoryValue::Nil;
 use ObjectModel::{CasRegister, Counter, Kv, Register, Set};
-use std::mem::replace;
+use std::mem::take;
 
 /// The location of an operation's key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,9 +26,6 @@ pub struct UnsupportedOperation {
 }
 
 type ModelResult<T> = Result<T, UnsupportedOperation>;
-
-/// An operation without its key, and the key.
-type KeyedOperation = (Option<HistoryValue>, RecordedOperation);
 
 /// The limit for an amount of a counter, either way. Millions of them still fit into 64 bits.
 const MAX_AMOUNT: i64 = 1_000_000_000_000;
@@ -56,11 +53,11 @@ impl History {
     pub fn new(
         model: ObjectModel,
         initial: impl Into<InitialState>,
-        recorded: Vec<RecordedOperation>,
+        mut recorded: Vec<RecordedOperation>,
     ) -> Result<Self, UnsupportedOperation> {
-        let key_location = KeyLocation::of(&recorded);
-        let recorded = recorded.into_iter().map(|operation| split_key(operation, key_location));
-        let recorded: Vec<KeyedOperation> = recorded.collect::<ModelResult<_>>()?;
+        if KeyLocation::of(&recorded) == KeyLocation::InValue {
+            recorded.iter_mut().try_for_each(split_key)?;
+        }
         if let Some(error) = first_error(model, &recorded) {
             return Err(with_fitting_model(error, &recorded));
         }
@@ -68,19 +65,21 @@ impl History {
         let mut indices = std::collections::BTreeMap::new();
         let mut objects: Vec<ObjectHistory> = Vec::new();
         let mut uninformative = Vec::new();
-        for (key, operation) in recorded {
+        for operation in recorded {
             match operation.outcome {
                 HistoryOutcome::Ok => counts.ok += 1,
                 HistoryOutcome::Fail => counts.failed += 1,
                 HistoryOutcome::Unknown => counts.unknown += 1,
             }
-            let index = *indices.entry(key.clone()).or_insert(objects.len());
+            let index = *indices.entry(operation.key.clone()).or_insert(objects.len());
             if index == objects.len() {
-                objects.push(ObjectHistory { key: key.clone(), operations: Vec::new() });
+                objects.push(ObjectHistory { key: operation.key.clone(), operations: Vec::new() });
             }
-            match parse_operation(model, &operation)? {
-                Some(operation) => objects[index].operations.push(operation),
-                None => uninformative.push(RecordedOperation { key, ..operation }),
+            let operations = &mut objects[index].operations;
+            let returned = operation.returned.filter(|_| operation.outcome == HistoryOutcome::Ok);
+            match action(model, &operation)?.filter(|_| operation.outcome != HistoryOutcome::Fail) {
+                Some(it) => operations.push(Operation { returned, ..completed(&operation, it) }),
+                None => uninformative.push(operation),
             }
         }
         for object in &mut objects {
@@ -97,12 +96,12 @@ impl History {
     }
 }
 
-fn first_error(model: ObjectModel, recorded: &[KeyedOperation]) -> Option<UnsupportedOperation> {
-    recorded.iter().find_map(|(_, operation)| action(model, operation).err())
+fn first_error(model: ObjectModel, recorded: &[RecordedOperation]) -> Option<UnsupportedOperation> {
+    recorded.iter().find_map(|operation| action(model, operation).err())
 }
 
 /// Adds to the help a model that accepts the whole history, or says that none does.
-fn with_fitting_model(error: UnsupportedOperation, recorded: &[KeyedOperation]) -> UnsupportedOperation {
+fn with_fitting_model(error: UnsupportedOperation, recorded: &[RecordedOperation]) -> UnsupportedOperation {
     let help = match ObjectModel::ALL.into_iter().find(|other| first_error(*other, recorded).is_none()) {
         Some(other) => format!("`--model {}` reads this history; {}", other.name(), error.help),
         None => format!("{}; no other model reads this history", error.help),
@@ -110,23 +109,19 @@ fn with_fitting_model(error: UnsupportedOperation, recorded: &[KeyedOperation]) 
     UnsupportedOperation { help, ..error }
 }
 
-/// Separates the key of an operation from its value.
-fn split_key(mut operation: RecordedOperation, keys: KeyLocation) -> ModelResult<KeyedOperation> {
-    if keys == KeyLocation::OwnField {
-        return Ok((operation.key.take(), operation));
-    }
-    let (key, argument) = split_tuple(replace(&mut operation.argument, Nil));
-    operation.argument = argument;
+/// Moves the key of an operation from its value to its own field.
+fn split_key(operation: &mut RecordedOperation) -> ModelResult<()> {
+    (operation.key, operation.argument) = split_tuple(take(&mut operation.argument));
     if operation.outcome == HistoryOutcome::Ok {
         let is_keyed = matches!(&operation.result, HistoryValue::List(tuple)
-            if tuple.first() == key.as_ref()
+            if tuple.first() == operation.key.as_ref()
                 && (tuple.len() == 2 || tuple.len() == 3 && operation.function == "cas"));
         if !is_keyed {
-            return Err(key_mismatch(&operation, &key.unwrap_or(Nil)));
+            return Err(key_mismatch(operation, operation.key.as_ref().unwrap_or(&Nil)));
         }
-        operation.result = split_tuple(replace(&mut operation.result, Nil)).1;
+        operation.result = split_tuple(take(&mut operation.result)).1;
     }
-    Ok((key, operation))
+    Ok(())
 }
 
 /// The key and the value of `[key value]`; `[key old new]` is `[key [old new]]`.
@@ -142,25 +137,16 @@ fn split_tuple(tuple: HistoryValue) -> (Option<HistoryValue>, HistoryValue) {
 }
 
 fn key_mismatch(operation: &RecordedOperation, key: &HistoryValue) -> UnsupportedOperation {
-    let (shown, returned) = (short(key), short(&operation.result));
+    let (shown, returned) = (key.short(), operation.result.short());
     let message = format!("this operation was invoked with the key {shown} and returned {returned}");
     let help = match &operation.result {
         HistoryValue::List(tuple) if tuple.first().is_some_and(|other| other.is_same_number(key)) => {
-            format!(
-                "{shown} and {} are two keys, even if they mean one number: write both alike",
-                short(&tuple[0])
-            )
+            let other = tuple[0].short();
+            format!("{shown} and {other} are two keys, even if they mean one number: write both alike")
         }
         _ => "every value of this history is a pair [key value], so a return has the same key".to_owned(),
     };
     unsupported(operation, message, help)
-}
-
-/// `None` if the operation failed, or is a read that never returned.
-fn parse_operation(model: ObjectModel, operation: &RecordedOperation) -> ModelResult<Option<Operation>> {
-    let action = action(model, operation)?.filter(|_| operation.outcome != HistoryOutcome::Fail);
-    let returned = operation.returned.filter(|_| operation.outcome == HistoryOutcome::Ok);
-    Ok(action.map(|action| Operation { returned, ..completed(operation, action) }))
 }
 
 fn completed(operation: &RecordedOperation, action: ObjectAction) -> Operation {
@@ -188,7 +174,7 @@ fn action(model: ObjectModel, operation: &RecordedOperation) -> ModelResult<Opti
                 ObjectAction::Cas(pair.remove(0), to)
             }
             other => {
-                let message = format!("a cas is invoked with [old new], and this one with {}", short(&other));
+                let message = format!("a cas is invoked with [old new], and this one with {}", other.short());
                 return Err(unsupported(operation, message, "write the value as [1 2]".to_owned()));
             }
         },
@@ -199,12 +185,16 @@ fn action(model: ObjectModel, operation: &RecordedOperation) -> ModelResult<Opti
                 ObjectAction::Add(amount)
             }
             other => {
-                let message = format!("a counter cannot add {}", short(&other));
+                let message = format!("a counter cannot add {}", other.short());
                 let help = format!("an amount is a whole number from -{MAX_AMOUNT} to {MAX_AMOUNT}");
                 return Err(unsupported(operation, message, help));
             }
         },
-        (model, other) => return Err(unknown_function(model, other, operation)),
+        (_, other) => {
+            let (name, other) = (model.name(), shortened(&other.escape_debug().to_string()));
+            let help = format!("{name} has {}", model.functions().join(", "));
+            return Err(unsupported(operation, format!("the model {name} has no operation `{other}`"), help));
+        }
     }))
 }
 
@@ -216,13 +206,13 @@ fn parse_read_result(model: ObjectModel, operation: &RecordedOperation) -> Model
         (Counter, Nil) => Ok(HistoryValue::Integer(0)),
         (Counter, sum @ HistoryValue::Integer(_)) => Ok(sum),
         (Counter, other) => {
-            let message = format!("a read of a counter returns its sum, and this one {}", short(&other));
+            let message = format!("a read of a counter returns its sum, and this one {}", other.short());
             Err(unsupported(operation, message, "a sum is a whole number".to_owned()))
         }
         (Set, Nil) => Ok(HistoryValue::Set(Vec::new())),
         (Set, HistoryValue::List(members) | HistoryValue::Set(members)) => Ok(HistoryValue::set(members)),
         (Set, other) => {
-            let message = format!("a read of a set returns its members, and this one {}", short(&other));
+            let message = format!("a read of a set returns its members, and this one {}", other.short());
             Err(unsupported(operation, message, "members are written as #{1 2} or [1 2]".to_owned()))
         }
     }
@@ -235,32 +225,14 @@ fn string(operation: &RecordedOperation, value: &HistoryValue) -> ModelResult<St
         HistoryValue::Text(text) | HistoryValue::Number(text) => Ok(text.clone()),
         HistoryValue::Integer(number) => Ok(number.to_string()),
         other => {
-            let message = format!("the values of the kv model are strings, and this is {}", short(other));
-            let help = "a string stands in quotes".to_owned();
-            Err(unsupported(operation, message, help))
+            let message = format!("the values of the kv model are strings, and this is {}", other.short());
+            Err(unsupported(operation, message, "a string stands in quotes".to_owned()))
         }
     }
 }
 
-fn unknown_function(
-    model: ObjectModel,
-    function: &str,
-    operation: &RecordedOperation,
-) -> UnsupportedOperation {
-    let name = model.name();
-    let message =
-        format!("the model {name} has no operation `{}`", shortened(&function.escape_debug().to_string()));
-    let help = format!("{name} has {}", model.functions().join(", "));
-    unsupported(operation, message, help)
-}
-
 fn unsupported(operation: &RecordedOperation, message: String, help: String) -> UnsupportedOperation {
     UnsupportedOperation { lines: operation.lines, message, help }
-}
-
-/// A value short enough for a message; it is printed with its escapes.
-fn short(value: &HistoryValue) -> String {
-    shortened(&value.to_string())
 }
 
 #[cfg(test)]

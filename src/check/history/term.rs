@@ -46,6 +46,11 @@ impl HistoryValue {
         }
     }
 
+    /// The value short enough for a message; it is printed with its escapes.
+    pub fn short(&self) -> String {
+        shortened(&self.to_string())
+    }
+
     /// True for two unequal values that look like one number: `1` and `"1"`, `1` and `1.0`.
     pub fn is_same_number(&self, other: &Self) -> bool {
         let digits = |term: &Self| match term {
@@ -101,20 +106,16 @@ fn write_text(f: &mut fmt::Formatter, text: &str) -> fmt::Result {
             '\n' => f.write_str("\\n")?,
             '\r' => f.write_str("\\r")?,
             '\t' => f.write_str("\\t")?,
-            // Invisible characters could make a message read as another one.
-            '\u{200b}'
-            | '\u{200e}'
-            | '\u{200f}'
-            | '\u{202a}'..='\u{202e}'
-            | '\u{2060}'..='\u{206f}'
-            | '\u{feff}' => {
-                write!(f, "\\u{:04x}", u32::from(c))?;
-            }
-            c if c.is_control() => write!(f, "\\u{:04x}", u32::from(c))?,
+            c if c.is_control() || is_invisible(c) => write!(f, "\\u{:04x}", u32::from(c))?,
             c => f.write_char(c)?,
         }
     }
     f.write_char('"')
+}
+
+/// Such characters could make a message read as another one.
+fn is_invisible(c: char) -> bool {
+    matches!(c, '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
 }
 
 fn list(members: &[HistoryValue]) -> String {

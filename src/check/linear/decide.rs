@@ -161,18 +161,12 @@ pub(super) fn search_near(
     mut is_violated: impl FnMut(&[u32]) -> bool,
 ) -> Option<Vec<u32>> {
     let by = ops[culprit as usize].returned?;
-    let mut before: Vec<u32> = (0..).take(ops.len()).collect();
-    before.retain(|op| {
-        let EncodedOperation { action, invoked, returned } = ops[*op as usize];
-        *op != culprit && invoked <= by && (!action.is_read() || returned.is_some_and(|at| at <= by))
-    });
-    before.sort_by_key(|op| (ops[*op as usize].invoked, *op));
+    let mut before = known_at_return(ops, culprit);
+    before.retain(|op| *op != culprit && ops[*op as usize].invoked <= by);
     let suspects = suspects(kind, ops, culprit);
     let mut window = 0;
     loop {
-        let mut kept = before[before.len().saturating_sub(window)..].to_vec();
-        kept.extend(suspects.iter().filter(|op| !kept.contains(op)).copied().collect::<Vec<_>>());
-        kept.push(culprit);
+        let mut kept = [&before[before.len().saturating_sub(window)..], &suspects, &[culprit]].concat();
         kept.sort_by_key(|op| (ops[*op as usize].invoked, *op));
         kept.dedup();
         if is_violated(&kept) {
@@ -183,6 +177,15 @@ pub(super) fn search_near(
         }
         window = (window * 2).max(1);
     }
+}
+
+/// The operations that had happened when `culprit` returned, and all later changes, by invocation. Later reads cannot matter.
+pub(super) fn known_at_return(ops: &[EncodedOperation], culprit: u32) -> Vec<u32> {
+    let by = ops[culprit as usize].returned.unwrap_or(u64::MAX);
+    let is_known = |op: &EncodedOperation| !op.action.is_read() || op.returned.is_some_and(|at| at <= by);
+    let mut kept: Vec<u32> = (0..).take(ops.len()).filter(|op| is_known(&ops[*op as usize])).collect();
+    kept.sort_by_key(|op| ops[*op as usize].invoked);
+    kept
 }
 
 /// Operations that bear on what `culprit` returned: they brought it, or it lacks their effect.
@@ -207,9 +210,8 @@ fn suspects(kind: &ObjectEncoding, ops: &[EncodedOperation], culprit: u32) -> Ve
         _ => false,
     };
     (0..)
-        .zip(ops)
-        .filter(|(index, op)| *index != culprit && bears(op))
-        .map(|(index, _)| index)
+        .take(ops.len())
+        .filter(|op| *op != culprit && bears(&ops[*op as usize]))
         .take(MAX_SUSPECTS)
         .collect()
 }

@@ -6,7 +6,7 @@ use super::{
     problem::{EncodedHistory, known_by},
     search::LinearizationResult,
 };
-use crate::check::history::{History, HistoryValue, InitialState, ObjectHistory, Operation, shortened};
+use crate::check::history::{History, HistoryValue, InitialState, ObjectHistory, Operation};
 
 /// The steps of one attempt, and more for each operation.
 const TRY_STEPS: u64 = 300_000;
@@ -28,7 +28,7 @@ pub(super) fn initial_hint(
         decide((&kind, &ops), budget, CheckMethod::Best).result == LinearizationResult::Order
     };
     let value = if has_order(saw.clone().into()) {
-        shortened(&saw.to_string())
+        saw.short()
     } else if witness.len() == 1 && has_order(InitialState::Any) {
         "another value".to_owned()
     } else {

@@ -166,7 +166,7 @@ fn build_witness(
     let is_known = |index: &usize| problem.ops[*index].returned.is_some_and(|at| Some(at) <= by);
     let culprit = operations.iter().copied().filter(is_known).max_by_key(last).unwrap_or(culprit as usize);
     let explanation = witness::explain_violation((history, object), &operations, culprit, budget);
-    Witness { culprit, minimality, explanation, lines: object.operations[culprit].lines, operations }
+    Witness { operations, culprit, minimality, explanation }
 }
 
 /// Applies `work` to every item; the results have the order of the items.

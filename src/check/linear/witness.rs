@@ -9,14 +9,14 @@
 
 use super::{
     Budget,
-    decide::{CheckMethod, decide, keep_only, search_near},
+    decide::{CheckMethod, decide, keep_only, known_at_return, search_near},
     initial_hint::initial_hint,
     machine::CounterState,
-    problem::{EncodedHistory, EncodedOperation, ObjectEncoding},
+    problem::{EncodedHistory, ObjectEncoding},
     search::LinearizationResult,
 };
 use crate::check::history::{
-    History, HistoryValue, ObjectAction, ObjectHistory, ObjectModel, Operation, SourceLines, shortened,
+    History, HistoryValue, ObjectAction, ObjectHistory, ObjectModel, Operation, shortened,
 };
 
 /// The steps of one attempt to leave operations out, and of all attempts.
@@ -43,15 +43,13 @@ pub struct Witness {
     pub minimality: Minimality,
     /// A sentence that names the contradiction, and one for the reason.
     pub explanation: [String; 2],
-    /// The lines of `culprit`.
-    pub lines: SourceLines,
 }
 
 /// Leaves operations out until each of the rest is needed. `culprit` is where the search gave up.
 pub(super) fn shrink(problem: &EncodedHistory, culprit: u32, memory: usize) -> (Vec<u32>, Minimality) {
     let EncodedHistory { kind, ops } = problem;
     if kind.is_counter() && ops.len() > MAX_COUNTER_OPERATIONS {
-        return (candidates(problem, culprit), Minimality::Unproved);
+        return (known_at_return(ops, culprit), Minimality::Unproved);
     }
     let mut spent = 0;
     // `None` if the answer would cost too much.
@@ -69,7 +67,7 @@ pub(super) fn shrink(problem: &EncodedHistory, culprit: u32, memory: usize) -> (
         }
     };
     let shown = search_near((kind, ops), culprit, |kept| is_violated(kept) == Some(true));
-    minimize(shown.unwrap_or_else(|| candidates(problem, culprit)), is_violated)
+    minimize(shown.unwrap_or_else(|| known_at_return(ops, culprit)), is_violated)
 }
 
 /// Leaves out parts of `kept`, the earliest first, as long as the rest is still a violation. `is_violated` returns `None`
@@ -85,35 +83,18 @@ pub(super) fn minimize(
         let mut start = 0;
         while start < kept.len() {
             let end = kept.len().min(start + chunk);
-            let mut rest = kept[..start].to_vec();
-            rest.extend_from_slice(&kept[end..]);
+            let rest = [&kept[..start], &kept[end..]].concat();
             match if rest.is_empty() { Some(false) } else { is_violated(&rest) } {
-                Some(true) => {
-                    kept = rest;
-                    continue;
-                }
-                Some(false) => {}
-                None => smallest = Minimality::Unproved,
+                Some(true) => kept = rest,
+                Some(false) => start = end,
+                None => (start, smallest) = (end, Minimality::Unproved),
             }
-            start = end;
         }
         if chunk <= 1 {
             return (kept, smallest);
         }
         chunk = chunk.min(kept.len()).div_ceil(2).max(1);
     }
-}
-
-/// The operations that had happened when `culprit` returned, and all later changes. Later reads cannot matter.
-fn candidates(problem: &EncodedHistory, culprit: u32) -> Vec<u32> {
-    let by = problem.ops[culprit as usize].returned.unwrap_or(u64::MAX);
-    let mut kept: Vec<u32> = (0..).take(problem.ops.len()).collect();
-    kept.retain(|op| {
-        let EncodedOperation { action, returned, .. } = problem.ops[*op as usize];
-        !action.is_read() || returned.is_some_and(|at| at <= by)
-    });
-    kept.sort_by_key(|op| (problem.ops[*op as usize].invoked, *op));
-    kept
 }
 
 /// How many failed operations are tried, the latest first, and the steps for each.
@@ -171,18 +152,14 @@ fn bounds_text((history, object): (&History, &ObjectHistory), read: usize) -> Op
 
 /// The object's history if only the witness is known: any other change may have happened at any time, or never.
 fn keep_only_witness(object: &ObjectHistory, witness: &[usize]) -> Option<ObjectHistory> {
-    let mut operations = Vec::new();
-    for (index, operation) in object.operations.iter().enumerate() {
-        if witness.binary_search(&index).is_ok() {
-            operations.push(operation.clone());
-        } else if !matches!(operation.action, ObjectAction::Read(_)) {
-            operations.push(Operation { invoked: 0, returned: None, ..operation.clone() });
-        }
-        if operations.len() > MAX_CHANGES {
-            return None;
-        }
-    }
-    Some(ObjectHistory { key: None, operations })
+    let known =
+        object.operations.iter().enumerate().filter_map(|(index, operation)| match operation.action {
+            _ if witness.binary_search(&index).is_ok() => Some(operation.clone()),
+            ObjectAction::Read(_) => None,
+            _ => Some(Operation { invoked: 0, returned: None, ..operation.clone() }),
+        });
+    let operations: Vec<Operation> = known.take(MAX_CHANGES + 1).collect();
+    (operations.len() <= MAX_CHANGES).then_some(ObjectHistory { key: None, operations })
 }
 
 /// True if an action can have contributed to the value `saw`.
@@ -251,12 +228,11 @@ impl Violation<'_> {
         }
         match &**others {
             [] => {
-                let initial = self.initial?;
-                let what = format!(
-                    "Nothing in this history can have left {}, and it began with {initial}.",
-                    short(saw)
-                );
-                Some(what + &self.number_format_hint().unwrap_or_default())
+                let (saw, initial) = (saw.short(), self.initial?);
+                let hint = self.number_format_hint().unwrap_or_default();
+                Some(format!(
+                    "Nothing in this history can have left {saw}, and it began with {initial}.{hint}"
+                ))
             }
             [other] => self.with_one(other),
             [a, b] => self.with_two(a, b).or_else(|| self.with_two(b, a)),
@@ -285,7 +261,7 @@ impl Violation<'_> {
         let Self { culprit, saw, initial, .. } = *self;
         if is_before(culprit, other) && written_value(other) == Some(saw) {
             let (process, action) = (&other.process, action_text(other));
-            return Some(format!("{} was written only after that: process {process} {action}.", short(saw)));
+            return Some(format!("{} was written only after that: process {process} {action}.", saw.short()));
         }
         if !is_before(other, culprit) || value_after(other).is_none_or(|value| value == saw) {
             return None;
@@ -294,7 +270,7 @@ impl Violation<'_> {
         Some(if Some(saw) == initial && written_value(other).is_some() {
             format!("Before it began, {past}, and nothing set the value back to {saw}.")
         } else {
-            format!("Before it began, {past}, and nothing leads from there to {}.", short(saw))
+            format!("Before it began, {past}, and nothing leads from there to {}.", saw.short())
         })
     }
 
@@ -307,7 +283,7 @@ impl Violation<'_> {
             && value_after(second).is_some_and(|value| value != saw);
         is_stale.then(|| {
             let (first, second) = (past_action_text(first), past_action_text(second));
-            format!("{} was old by then: after {first}, {second}, all before it began.", short(saw))
+            format!("{} was old by then: after {first}, {second}, all before it began.", saw.short())
         })
     }
 }
@@ -322,7 +298,7 @@ fn elements(value: &HistoryValue) -> &[HistoryValue] {
 /// `the number 1`, `the text "1"`.
 fn kind(value: &HistoryValue) -> String {
     let kind = if matches!(value, HistoryValue::Text(_)) { "text" } else { "number" };
-    format!("the {kind} {}", short(value))
+    format!("the {kind} {}", value.short())
 }
 
 /// True if the operation can remove what others brought.
@@ -368,14 +344,7 @@ fn past_action_text(operation: &Operation) -> String {
 
 /// `on lines 3-4`.
 fn lines_text(operation: &Operation) -> String {
-    match operation.lines.returned {
-        Some(returned) if returned != operation.lines.invoked => {
-            format!("on lines {}-{returned}", operation.lines.invoked)
-        }
-        _ => format!("on line {}", operation.lines.invoked),
-    }
-}
-
-fn short(value: &HistoryValue) -> String {
-    shortened(&value.to_string())
+    let invoked = operation.lines.invoked;
+    let returned = operation.lines.returned.filter(|returned| *returned != invoked);
+    returned.map_or_else(|| format!("on line {invoked}"), |last| format!("on lines {invoked}-{last}"))
 }

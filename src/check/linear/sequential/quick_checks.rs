@@ -35,9 +35,7 @@ pub fn judge_together(history: &History, budget: Budget, threads: ThreadCount) -
         ObjectVerdict::NothingObserved
     } else if quick.verdicts.iter().all(is_fine) {
         ObjectVerdict::Holds
-    } else if let Some(kept) =
-        combined.find_in_witnesses(history, &quick, budget).or_else(|| combined.find_cycle())
-    {
+    } else if let Some(kept) = combined.find_in_witnesses(&quick, budget).or_else(|| combined.find_cycle()) {
         combined.violated(kept, (history, &together), budget)
     } else {
         let all: Vec<u32> = (0..).take(combined.entries.len()).collect();
@@ -49,13 +47,8 @@ pub fn judge_together(history: &History, budget: Budget, threads: ThreadCount) -
             OrderSearchResult::Exhausted(spent) => ObjectVerdict::Exhausted(spent),
         }
     };
-    let judged = HistoryVerdict {
-        consistency: ConsistencyCheck::Sequential,
-        verdicts: vec![verdict],
-        steps,
-        memory: quick.memory,
-    };
-    (together, judged)
+    let consistency = ConsistencyCheck::Sequential;
+    (together, HistoryVerdict { consistency, verdicts: vec![verdict], steps, memory: quick.memory })
 }
 
 /// Makes one object without a name of the history, and encodes its operations in the same order.
@@ -71,10 +64,8 @@ fn combine(history: &History) -> (History, CombinedHistory) {
             let process = *processes.entry(&operation.process).or_insert(next);
             let name = &operation.function;
             let function = object.key.as_ref().map_or_else(|| name.clone(), |key| format!("{name} {key}"));
-            all.push((
-                Operation { function, ..operation.clone() },
-                ObjectOperation { object: number, process: Some(process), op },
-            ));
+            let entry = ObjectOperation { object: number, process: Some(process), op };
+            all.push((Operation { function, ..operation.clone() }, entry));
         }
     }
     all.sort_by_key(|(operation, _)| operation.invoked);
@@ -91,13 +82,8 @@ fn combine(history: &History) -> (History, CombinedHistory) {
 
 impl CombinedHistory {
     /// The witness against some key, if it has no order here either.
-    fn find_in_witnesses(
-        &self,
-        history: &History,
-        quick: &HistoryVerdict,
-        budget: Budget,
-    ) -> Option<Vec<u32>> {
-        let mut places = vec![Vec::new(); history.objects.len()];
+    fn find_in_witnesses(&self, quick: &HistoryVerdict, budget: Budget) -> Option<Vec<u32>> {
+        let mut places = vec![Vec::new(); self.kinds.len()];
         for (place, entry) in (0..).zip(&self.entries) {
             places[entry.object].push(place);
         }
@@ -134,13 +120,10 @@ impl CombinedHistory {
         for place in kept {
             remembered[*place as usize] = true;
         }
-        let entries: Vec<ObjectOperation> = self
-            .entries
-            .iter()
-            .zip(remembered)
-            .filter(|(entry, remembered)| *remembered || !entry.op.action.is_read())
-            .map(|(entry, remembered)| if remembered { *entry } else { entry.forgotten() })
-            .collect();
+        let known = |(entry, remembered): (&ObjectOperation, bool)| {
+            if remembered { Some(*entry) } else { (!entry.op.action.is_read()).then(|| entry.forgotten()) }
+        };
+        let entries: Vec<ObjectOperation> = self.entries.iter().zip(remembered).filter_map(known).collect();
         super::search::has_order(&self.kinds, &entries, budget)
     }
 
@@ -184,9 +167,7 @@ impl CombinedHistory {
                 ),
             ],
         };
-        let lines = object.operations[culprit].lines;
-        let witness = Witness { operations, culprit, minimality, explanation, lines };
-        ObjectVerdict::Violated(Some(Box::new(witness)))
+        ObjectVerdict::Violated(Some(Box::new(Witness { operations, culprit, minimality, explanation })))
     }
 }
 
