@@ -12,7 +12,9 @@
 //! long the history. Operations of unknown outcome have no slot. Equal ones are interchangeable: they form a class, and
 //! the earliest is used first.
 
-use super::problem::{EncodedAction, EncodedOperation};
+use std::{cmp::Reverse, collections::BinaryHeap};
+
+use super::problem::{EncodedAction, EncodedOperation, Interner};
 
 pub(super) const NONE: u32 = u32::MAX;
 
@@ -70,7 +72,8 @@ impl<'a> SearchPlan<'a> {
         let mut erasers: Vec<u32> = by_invocation.iter().chain(&open).copied().collect();
         erasers.retain(|op| can_erase(ops[*op as usize].action));
         erasers.sort_by_key(|op| invoked(*op));
-        let (classes, unknown_classes) = classes(ops, &open);
+        let mut classes = Interner::new();
+        let unknown_classes = open.iter().map(|op| classes.intern(&ops[*op as usize].action)).collect();
         let mut next_read = vec![NONE; due.len() + 1];
         for (index, op) in due.iter().enumerate().rev() {
             let is_read = ops[*op as usize].action.is_read();
@@ -86,7 +89,7 @@ impl<'a> SearchPlan<'a> {
             deadline,
             slot: vec![NONE; ops.len()],
             width: 0,
-            classes,
+            classes: classes.all,
             unknown_classes,
             next_read,
         };
@@ -96,42 +99,22 @@ impl<'a> SearchPlan<'a> {
 
     /// Gives each operation a slot that is free when it is first open.
     fn give_slots(&mut self) {
-        let mut free = std::collections::BinaryHeap::new();
+        let mut free = BinaryHeap::new();
         let mut called = 0;
-        for index in 0..self.due.len() {
-            while called < self.invoked_counts[index] as usize {
-                let op = self.by_invocation[called] as usize;
-                self.slot[op] = free.pop().map_or_else(
-                    || {
-                        self.width += 1;
-                        to_u32(self.width - 1)
-                    },
-                    |std::cmp::Reverse(slot)| slot,
-                );
-                called += 1;
+        for (due, invoked) in self.due.iter().zip(&self.invoked_counts) {
+            for op in &self.by_invocation[called..*invoked as usize] {
+                let Reverse(slot) = free.pop().unwrap_or(Reverse(to_u32(self.width)));
+                self.slot[*op as usize] = slot;
+                self.width = self.width.max(slot as usize + 1);
             }
-            free.push(std::cmp::Reverse(self.slot[self.due[index] as usize]));
+            called = *invoked as usize;
+            free.push(Reverse(self.slot[*due as usize]));
         }
     }
 
     pub(super) fn action(&self, op: u32) -> EncodedAction {
         self.ops[op as usize].action
     }
-}
-
-fn classes(ops: &[EncodedOperation], open: &[u32]) -> (Vec<EncodedAction>, Vec<u32>) {
-    let mut known = std::collections::BTreeMap::new();
-    let mut classes: Vec<EncodedAction> = Vec::new();
-    let mut unknown = Vec::with_capacity(open.len());
-    for op in open {
-        let action = ops[*op as usize].action;
-        let class = *known.entry(action).or_insert(to_u32(classes.len()));
-        if class as usize == classes.len() {
-            classes.push(action);
-        }
-        unknown.push(class);
-    }
-    (classes, unknown)
 }
 
 #[cfg(test)]

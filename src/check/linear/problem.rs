@@ -100,17 +100,17 @@ impl EncodedAction {
 }
 
 /// Gives equal things equal numbers.
-struct Interner<T> {
+pub(super) struct Interner<T> {
     known: BTreeMap<T, u32>,
-    all: Vec<T>,
+    pub(super) all: Vec<T>,
 }
 
 impl<T: Ord + Clone> Interner<T> {
-    fn new() -> Self {
+    pub(super) fn new() -> Self {
         Self { known: BTreeMap::new(), all: Vec::new() }
     }
 
-    fn intern(&mut self, thing: &T) -> u32 {
+    pub(super) fn intern(&mut self, thing: &T) -> u32 {
         if let Some(number) = self.known.get(thing) {
             return *number;
         }
@@ -128,86 +128,73 @@ impl EncodedHistory {
             let Self { kind, ops } = Self::new(object, model, &model.initial().into());
             return Self { kind: ObjectEncoding::AnyInitial(Box::new(kind)), ops };
         };
-        let actions: Vec<&ObjectAction> =
-            object.operations.iter().map(|operation| &operation.action).collect();
-        let (kind, encoded) = if model == ObjectModel::Set {
-            encode_set(&actions, initial)
+        if model == ObjectModel::Set {
+            Self::of_set(object, initial)
         } else if model == ObjectModel::Counter {
-            encode_counter(&actions, initial)
-        } else if actions.iter().any(|action| matches!(action, ObjectAction::Append(_))) {
+            let number = |value: &HistoryValue| if let HistoryValue::Integer(it) = value { *it } else { 0 };
+            let mut numbers = Interner::new();
+            let ops = encode_all(object, |action| encode(action, |value| numbers.intern(&number(value))));
+            let kind = ObjectEncoding::Counter { numbers: numbers.all, initial: number(initial).into() };
+            Self { kind, ops }
+        } else if object.operations.iter().any(|it| matches!(it.action, ObjectAction::Append(_))) {
             let mut texts = Interner::new();
             let mut intern = |value: &HistoryValue| match value {
                 HistoryValue::Text(text) => texts.intern(text),
                 other => texts.intern(&other.to_string()),
             };
             let initial = intern(initial);
-            let encoded = encode_values(&actions, intern);
-            (ObjectEncoding::Text { texts: texts.all, initial }, encoded)
+            let ops = encode_all(object, |action| encode(action, &mut intern));
+            Self { kind: ObjectEncoding::Text { texts: texts.all, initial }, ops }
         } else {
             let mut values = Interner::new();
-            let initial = values.intern(initial);
-            (ObjectEncoding::Register { initial }, encode_values(&actions, |value| values.intern(value)))
+            let kind = ObjectEncoding::Register { initial: values.intern(initial) };
+            Self { kind, ops: encode_all(object, |action| encode(action, |value| values.intern(value))) }
+        }
+    }
+
+    fn of_set(object: &ObjectHistory, initial: &HistoryValue) -> Self {
+        let (mut members, mut reads) = (Interner::new(), Interner::new());
+        let all = |term: &HistoryValue, members: &mut Interner<HistoryValue>| match term {
+            HistoryValue::Set(list) | HistoryValue::List(list) => {
+                let mut numbers: Vec<u32> = list.iter().map(|member| members.intern(member)).collect();
+                numbers.sort_unstable();
+                numbers.dedup();
+                numbers
+            }
+            other => vec![members.intern(other)],
         };
-        let encode = |(operation, action): (&Operation, EncodedAction)| EncodedOperation {
-            action,
-            invoked: operation.invoked,
-            returned: operation.returned,
-        };
-        Self { kind, ops: object.operations.iter().zip(encoded).map(encode).collect() }
+        let initial = all(initial, &mut members);
+        let ops = encode_all(object, |action| match action {
+            ObjectAction::Read(value) => EncodedAction::Read(reads.intern(&all(value, &mut members))),
+            change => encode(change, |member| members.intern(member)),
+        });
+        Self { kind: ObjectEncoding::Set { reads: reads.all, initial }, ops }
     }
 }
 
-/// The actions on a register or a text.
-fn encode_values(
-    actions: &[&ObjectAction],
-    mut intern: impl FnMut(&HistoryValue) -> u32,
-) -> Vec<EncodedAction> {
-    let encode = |action: &&ObjectAction| match action {
+/// The operations on `object`, each with the action that `encoded` returns.
+fn encode_all(
+    object: &ObjectHistory,
+    mut encoded: impl FnMut(&ObjectAction) -> EncodedAction,
+) -> Vec<EncodedOperation> {
+    let operation = |Operation { action, invoked, returned, .. }: &Operation| EncodedOperation {
+        action: encoded(action),
+        invoked: *invoked,
+        returned: *returned,
+    };
+    object.operations.iter().map(operation).collect()
+}
+
+/// The same action with numbers for its values.
+fn encode(action: &ObjectAction, mut intern: impl FnMut(&HistoryValue) -> u32) -> EncodedAction {
+    match action {
         ObjectAction::Read(value) => EncodedAction::Read(intern(value)),
-        ObjectAction::Write(value) | ObjectAction::Add(value) | ObjectAction::Remove(value) => {
-            EncodedAction::Write(intern(value))
-        }
+        ObjectAction::Write(value) => EncodedAction::Write(intern(value)),
         ObjectAction::Cas(from, to) => EncodedAction::Cas(intern(from), intern(to)),
-        ObjectAction::Append(tail) => EncodedAction::Append(intern(&HistoryValue::Text(tail.clone()))),
-    };
-    actions.iter().map(encode).collect()
-}
-
-fn encode_counter(actions: &[&ObjectAction], initial: &HistoryValue) -> (ObjectEncoding, Vec<EncodedAction>) {
-    let number = |value: &HistoryValue| if let HistoryValue::Integer(number) = value { *number } else { 0 };
-    let mut numbers = Interner::new();
-    let as_addition = |action| match action {
-        EncodedAction::Write(amount) => EncodedAction::Add(amount),
-        read => read,
-    };
-    let encoded = encode_values(actions, |value| numbers.intern(&number(value)));
-    let kind = ObjectEncoding::Counter { numbers: numbers.all, initial: number(initial).into() };
-    (kind, encoded.into_iter().map(as_addition).collect())
-}
-
-fn encode_set(actions: &[&ObjectAction], initial: &HistoryValue) -> (ObjectEncoding, Vec<EncodedAction>) {
-    let mut members = Interner::new();
-    let mut reads = Interner::new();
-    let all = |term: &HistoryValue, members: &mut Interner<HistoryValue>| match term {
-        HistoryValue::Set(list) | HistoryValue::List(list) => {
-            let mut numbers: Vec<u32> = list.iter().map(|member| members.intern(member)).collect();
-            numbers.sort_unstable();
-            numbers.dedup();
-            numbers
-        }
-        other => vec![members.intern(other)],
-    };
-    let initial = all(initial, &mut members);
-    let acts = actions.iter().map(|action| match action {
-        ObjectAction::Read(value) => EncodedAction::Read(reads.intern(&all(value, &mut members))),
-        ObjectAction::Add(member) | ObjectAction::Write(member) | ObjectAction::Cas(_, member) => {
-            EncodedAction::Add(members.intern(member))
-        }
-        ObjectAction::Remove(member) => EncodedAction::Remove(members.intern(member)),
-        ObjectAction::Append(text) => EncodedAction::Add(members.intern(&HistoryValue::Text(text.clone()))),
-    });
-    let acts = acts.collect();
-    (ObjectEncoding::Set { reads: reads.all, initial }, acts)
+        ObjectAction::Append(tail) => EncodedAction::Append(intern(&HistoryValue::text(tail))),
+        ObjectAction::Add(value) => EncodedAction::Add(intern(value)),
+        ObjectAction::Remove(value) => EncodedAction::Remove(intern(value)),
+    }
 }
 
 /// The cost limit of the search for one object.

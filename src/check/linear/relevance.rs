@@ -1,7 +1,7 @@
 //! Finds operations of unknown outcome that no answer can depend on: a search may ignore them. One is left out only if
 //! every order that contains it stays an order without it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::problem::{EncodedAction, EncodedOperation, ObjectEncoding};
 
@@ -64,35 +64,27 @@ fn mark_text(ops: &[EncodedOperation], texts: &[String], stays: &mut [bool]) {
         EncodedAction::Append(text) | EncodedAction::Write(text) => Some(texts[text as usize].as_bytes()),
         _ => None,
     };
-    // For each length of a written text: all parts of that length of the texts that were read.
-    let mut parts: std::collections::BTreeMap<usize, Option<Vec<&[u8]>>> =
-        open().filter_map(|(_, op)| piece(op)).map(|piece| (piece.len(), None)).collect();
+    let lengths: BTreeSet<usize> = open().filter_map(|(_, op)| piece(op)).map(<[u8]>::len).collect();
     let total_length: usize = seen.iter().map(|text| text.len()).sum();
-    if total_length.saturating_mul(parts.len()) > MAX_COMPARED {
+    if total_length.saturating_mul(lengths.len()) > MAX_COMPARED {
         for (n, op) in open() {
             stays[n] = !op.action.is_read();
         }
         return;
     }
-    let mut is_part = |piece: &[u8]| {
-        let length = piece.len();
-        let parts = parts.entry(length).or_default().get_or_insert_with(|| {
-            let mut parts: Vec<&[u8]> =
-                seen.iter().flat_map(|text| text.as_bytes().windows(length.max(1))).collect();
-            parts.sort_unstable();
-            parts.dedup();
-            parts
-        });
-        length == 0 || parts.binary_search(&piece).is_ok()
+    // For each length of a written text: all parts of that length of the texts that were read.
+    let parts_of = |length: usize| {
+        let mut parts: Vec<&[u8]> = seen.iter().flat_map(|it| it.as_bytes().windows(length.max(1))).collect();
+        parts.sort_unstable();
+        parts.dedup();
+        (length, parts)
     };
+    let parts: BTreeMap<usize, Vec<&[u8]>> = lengths.into_iter().map(parts_of).collect();
     for (n, op) in open() {
-        stays[n] = match op.action {
-            EncodedAction::Append(text) => {
-                !texts[text as usize].is_empty() && is_part(texts[text as usize].as_bytes())
-            }
-            EncodedAction::Write(text) => is_part(texts[text as usize].as_bytes()),
-            EncodedAction::Cas(..) => true,
-            _ => false,
+        stays[n] = match piece(op) {
+            Some([]) => matches!(op.action, EncodedAction::Write(_)),
+            Some(piece) => parts[&piece.len()].binary_search(&piece).is_ok(),
+            None => matches!(op.action, EncodedAction::Cas(..)),
         };
     }
 }

@@ -2,6 +2,8 @@
 //! of unknown outcome. A state is skipped if the search was there before with a subset of those used: everything that is
 //! possible now was possible then. The hash function is fixed and only finds candidates; they are compared in full.
 
+use std::collections::BTreeMap;
+
 const NONE: u32 = u32::MAX;
 
 /// A hash table of states.
@@ -23,8 +25,8 @@ pub(super) struct VisitedStates {
 pub(super) struct UsedOperationSets {
     starts: Vec<u32>,
     members: Vec<u64>,
-    extensions: std::collections::BTreeMap<(u32, u64), u32>,
-    by_content: std::collections::BTreeMap<Vec<u64>, u32>,
+    extensions: BTreeMap<(u32, u64), u32>,
+    by_content: BTreeMap<Vec<u64>, u32>,
 }
 
 fn hash_words(words: &[u64]) -> u64 {
@@ -37,13 +39,8 @@ fn hash_words(words: &[u64]) -> u64 {
 
 impl VisitedStates {
     pub(super) fn new(window_words: usize) -> Self {
-        Self {
-            key_words: window_words + 2,
-            table: vec![NONE; 1 << 8],
-            entries: Vec::new(),
-            count: 0,
-            keys: 0,
-        }
+        let key_words = window_words + 2;
+        Self { key_words, table: vec![NONE; 1 << 8], entries: Vec::new(), count: 0, keys: 0 }
     }
 
     fn stride(&self) -> usize {
@@ -117,12 +114,7 @@ impl VisitedStates {
 impl UsedOperationSets {
     pub(super) fn new() -> Self {
         let by_content = [(Vec::new(), 0)].into();
-        Self {
-            starts: vec![0, 0],
-            members: Vec::new(),
-            extensions: std::collections::BTreeMap::new(),
-            by_content,
-        }
+        Self { starts: vec![0, 0], members: Vec::new(), extensions: BTreeMap::new(), by_content }
     }
 
     fn members(&self, set: u32) -> &[u64] {
@@ -137,14 +129,11 @@ impl UsedOperationSets {
         let mut members = self.members(set).to_vec();
         members.insert(members.partition_point(|other| *other < member), member);
         let next = u32::try_from(self.by_content.len()).unwrap_or(NONE);
-        let number = if let Some(known) = self.by_content.get(&members) {
-            *known
-        } else {
-            self.members.extend_from_slice(&members);
+        let number = *self.by_content.entry(members).or_insert_with_key(|members| {
+            self.members.extend_from_slice(members);
             self.starts.push(u32::try_from(self.members.len()).unwrap_or(NONE));
-            self.by_content.insert(members, next);
             next
-        };
+        });
         self.extensions.insert((set, member), number);
         number
     }

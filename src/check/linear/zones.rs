@@ -62,10 +62,8 @@ pub(super) fn first_contradiction(initial: u32, ops: &[EncodedOperation]) -> u32
 /// True if there is an order of what had happened by `now`: later returns are not known yet.
 fn has_order(initial: u32, ops: &[EncodedOperation], now: u64) -> bool {
     let zones = zones(initial, ops, now);
-    if zones
-        .iter()
-        .any(|zone| zone.earliest_read < u64::MAX && zone.written.is_none_or(|at| zone.earliest_read < at))
-    {
+    let is_read_early = |zone: &ValueZone| zone.earliest_read < zone.written.unwrap_or(u64::MAX);
+    if zones.iter().any(is_read_early) {
         return false;
     }
     let (mut forward, backward): (Vec<ValueZone>, Vec<ValueZone>) =

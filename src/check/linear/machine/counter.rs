@@ -81,10 +81,6 @@ impl StateMachine for CounterState<'_> {
         !self.only_grows || i128::from(amount) <= self.missing(value)
     }
 
-    fn may_reach(&self, due: EncodedAction, before: &[EncodedAction]) -> bool {
-        !due.is_read() || before.iter().any(|action| self.helps(*action, due))
-    }
-
     fn may_still_read(&mut self, value: u32) -> bool {
         !self.only_grows || self.missing(value) >= 0
     }

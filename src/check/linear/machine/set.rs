@@ -46,13 +46,10 @@ impl<'a> SetState<'a> {
             }
         }
         uncertain.resize(max_member as usize + 1, None);
-        let sums = reads
-            .iter()
-            .map(|read| read.iter().fold(0, |sum: u64, member| sum.wrapping_add(hash_member(*member))))
-            .collect();
+        let sum_of = |read: &Vec<u32>| read.iter().copied().map(hash_member).fold(0, u64::wrapping_add);
         let mut machine = Self {
             reads,
-            sums,
+            sums: reads.iter().map(sum_of).collect(),
             present: vec![false; max_member as usize + 1],
             count: 0,
             sum: 0,
@@ -94,11 +91,8 @@ impl StateMachine for SetState<'_> {
     }
 
     fn apply(&mut self, action: EncodedAction) -> bool {
-        let (member, is_added) = match action {
-            EncodedAction::Add(member) => (member, true),
-            EncodedAction::Remove(member) => (member, false),
-            _ => return false,
-        };
+        let (EncodedAction::Add(member) | EncodedAction::Remove(member)) = action else { return false };
+        let is_added = action == EncodedAction::Add(member);
         let changed = (self.present[member as usize] != is_added).then_some(member);
         if let Some(member) = changed {
             self.toggle(member);
@@ -140,10 +134,6 @@ impl StateMachine for SetState<'_> {
             EncodedAction::Remove(member) => self.present[member as usize] && !wanted(member),
             _ => false,
         }
-    }
-
-    fn may_reach(&self, due: EncodedAction, before: &[EncodedAction]) -> bool {
-        !matches!(due, EncodedAction::Read(_)) || before.iter().any(|action| self.helps(*action, due))
     }
 
     /// Looks only at the last change: earlier ones were checked when they were applied.

@@ -36,7 +36,9 @@ pub(in crate::check::linear) trait StateMachine {
     fn helps(&self, action: EncodedAction, due: EncodedAction) -> bool;
 
     /// False if `due` is impossible when exactly the actions in `before` may precede it. True may be wrong.
-    fn may_reach(&self, due: EncodedAction, before: &[EncodedAction]) -> bool;
+    fn may_reach(&self, due: EncodedAction, before: &[EncodedAction]) -> bool {
+        !due.is_read() || before.iter().any(|action| self.helps(*action, due))
+    }
 
     /// False if no later read can return `value`, unless something is erased before it. True may be wrong.
     fn may_still_read(&mut self, _value: u32) -> bool {

@@ -30,10 +30,7 @@ pub(in super::super) struct TextState<'a> {
 
 impl<'a> TextState<'a> {
     pub(in super::super) fn new(texts: &'a [String], initial: u32, ops: &[EncodedOperation]) -> Self {
-        let mut read: Vec<u32> = ops
-            .iter()
-            .filter_map(|op| if let EncodedAction::Read(value) = op.action { Some(value) } else { None })
-            .collect();
+        let mut read: Vec<u32> = ops.iter().filter_map(|op| op.action.observed_value()).collect();
         read.sort_unstable_by_key(|value| &texts[*value as usize]);
         read.dedup();
         let mut ranks = vec![None; texts.len()];
