@@ -1,8 +1,6 @@
 //! Judges conditions over a simulation, its ledger and the history of its clients.
 
-use std::sync::Arc;
-
-use std::fmt;
+use std::{fmt, sync::Arc};
 
 use crate::{
     action::{
@@ -181,11 +179,9 @@ impl<'a> ConditionJudge<'a> {
         match condition {
             ReadCondition::Returns(values) => {
                 let other = || {
-                    let wanted = list_values(values.iter());
-                    format!(
-                        "the last read returned {}, expected {wanted}",
-                        format_versions(read.found.versions())
-                    )
+                    let (found, wanted) =
+                        (format_versions(read.found.versions()), list_values(values.iter()));
+                    format!("the last read returned {found}, expected {wanted}")
                 };
                 self.verdict((!same_values(read.found.versions(), values)).then_some(&other), read.at)
             }

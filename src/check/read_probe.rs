@@ -56,17 +56,13 @@ impl ReadProbe {
             Ok(OperationOutcome::Written(write)) => write,
             other => return vec![other.err().unwrap_or(ProbeOutcome::Failed); waits.len()],
         };
-        let read = |wait: &SimDuration| match self.perform(
-            &mut written.clone(),
-            *wait,
-            (READER, reader),
-            KeyOperation::Read,
-        ) {
+        let read = |wait| self.perform(&mut written.clone(), wait, (READER, reader), KeyOperation::Read);
+        let judge = |answer: Result<OperationOutcome, ProbeOutcome>| match answer {
             Ok(OperationOutcome::Found(state)) if state.contains_id(write) => ProbeOutcome::Fresh,
             Ok(OperationOutcome::Found(_) | OperationOutcome::NotFound) => ProbeOutcome::Stale,
             other => other.err().unwrap_or(ProbeOutcome::Failed),
         };
-        waits.iter().map(read).collect()
+        waits.iter().copied().map(read).map(judge).collect()
     }
 
     /// Waits, submits the operation, and runs until its answer.

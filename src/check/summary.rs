@@ -66,6 +66,15 @@ impl PropertyVerdict {
     pub(super) fn new(subject: VerdictSubject, verdict: Verdict, says: String) -> Self {
         Self { subject, verdict, says, first_anomaly: None, location: None }
     }
+
+    pub(super) fn unknown(subject: VerdictSubject, why: String) -> Self {
+        Self::new(subject, Verdict::Unknown(why.clone()), why)
+    }
+
+    /// A violation whose only evidence is what it says.
+    fn violated(subject: VerdictSubject, says: String, at: RunPosition) -> Self {
+        Self::new(subject, Verdict::from_evidence(Some(says.clone()), at), says)
+    }
 }
 
 /// The result for one guarantee and one client.
@@ -152,27 +161,20 @@ impl Ledger {
         keys.sort_by_key(|key| (std::cmp::Reverse(self.atomicity(*key).k), *key));
         keys.truncate(MAX_KEYS);
         let judge = |key: KeyId| {
-            let seen = self.atomicity(key);
+            let (subject, seen) = (VerdictSubject::Atomicity(key), self.atomicity(key));
             let skipped = skipped_text(seen.unjudged);
-            let (verdict, says) = if seen.k > 1 {
-                let says = sentence!(
-                    "k ≥ {}: a read at {} missed {} that had begun after what it returned was acknowledged, and \
-                     were over before it began{skipped}",
-                    seen.k,
-                    seen.at.at,
-                    pluralize(seen.k - 1, "write")
-                );
-                (Verdict::from_evidence(Some(says.clone()), seen.at), says)
-            } else {
+            if seen.k <= 1 {
                 let reads = pluralize(seen.judged, "read");
-                (Verdict::Holds, sentence!("no read by itself needs more than k = 1, of {reads}{skipped}"))
-            };
-            let first_anomaly =
-                if seen.k > 1 { self.anomalies().first_in_step(seen.at.step, key) } else { None };
-            PropertyVerdict {
-                first_anomaly,
-                ..PropertyVerdict::new(VerdictSubject::Atomicity(key), verdict, says)
+                let says = sentence!("no read by itself needs more than k = 1, of {reads}{skipped}");
+                return PropertyVerdict::new(subject, Verdict::Holds, says);
             }
+            let (k, at, writes) = (seen.k, seen.at.at, pluralize(seen.k - 1, "write"));
+            let says = sentence!(
+                "k ≥ {k}: a read at {at} missed {writes} that had begun after what it returned was acknowledged, and \
+                 were over before it began{skipped}"
+            );
+            let first_anomaly = self.anomalies().first_in_step(seen.at.step, key);
+            PropertyVerdict { first_anomaly, ..PropertyVerdict::violated(subject, says, seen.at) }
         };
         keys.into_iter().map(judge)
     }
@@ -213,14 +215,8 @@ impl Ledger {
         if counts.losses() == 0 {
             return judged(subject, None, None, says);
         }
-        PropertyVerdict {
-            first_anomaly: self.first_anomaly(AnomalyKind::LostWrite),
-            ..PropertyVerdict::new(
-                subject,
-                Verdict::from_evidence(Some(says.clone()), simulation.position()),
-                says,
-            )
-        }
+        let first_anomaly = self.first_anomaly(AnomalyKind::LostWrite);
+        PropertyVerdict { first_anomaly, ..PropertyVerdict::violated(subject, says, simulation.position()) }
     }
 
     fn split_brain_verdict(&self) -> PropertyVerdict {
@@ -236,24 +232,20 @@ impl Ledger {
     }
 
     fn convergence_verdict(&self, simulation: &Simulation) -> PropertyVerdict {
+        let subject = VerdictSubject::Convergence;
         if let Some(since) = self.converged_since {
-            let says = sentence!("all replicas agree, since {since}");
-            return judged(VerdictSubject::Convergence, None, None, says);
+            return judged(subject, None, None, sentence!("all replicas agree, since {since}"));
         }
-        let keys = simulation.key_ids();
-        let differ = keys.filter(|key| self.differs(*key)).count() as u64;
+        let differ = simulation.key_ids().filter(|key| self.differs(*key)).count() as u64;
         let says = sentence!("replicas differ on {}", pluralize(differ, "key"));
-        let (verdict, says) = if let Some(end) = convergence_blocker(simulation) {
-            let says = sentence!("{says}: open until {end}");
-            (Verdict::Unknown(says.clone()), says)
+        if let Some(end) = convergence_blocker(simulation) {
+            PropertyVerdict::unknown(subject, sentence!("{says}: open until {end}"))
         } else if simulation.settled() {
             let says = sentence!("{says}, and nothing is on its way");
-            (Verdict::from_evidence(Some(says.clone()), simulation.position()), says)
+            PropertyVerdict::violated(subject, says, simulation.position())
         } else {
-            let says = sentence!("{says} as yet");
-            (Verdict::Unknown(says.clone()), says)
-        };
-        PropertyVerdict::new(VerdictSubject::Convergence, verdict, says)
+            PropertyVerdict::unknown(subject, sentence!("{says} as yet"))
+        }
     }
 
     fn availability_verdict(&self, simulation: &Simulation) -> PropertyVerdict {

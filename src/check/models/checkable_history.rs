@@ -65,29 +65,36 @@ impl<'a> CheckableHistory<'a> {
         }
         let first = FirstReturns::of(history);
         for (number, operation) in (self.forgotten..).zip(history.operations.iter()) {
-            if let (KeyOperation::Write { .. }, Some(id)) = (&*operation.act, operation.write())
-                && operation.outcome() != HistoryOutcome::Fail
-            {
-                writes.insert(id, self.calls.len());
-                self.push(number, operation, RegisterAction::Write, &first);
-            } else if *operation.act == KeyOperation::Read && operation.outcome() == HistoryOutcome::Ok {
+            let action = match (&*operation.act, operation.write(), operation.outcome()) {
+                (KeyOperation::Write { .. }, Some(id), HistoryOutcome::Ok | HistoryOutcome::Unknown) => {
+                    writes.insert(id, self.calls.len());
+                    RegisterAction::Write
+                }
                 // The write that it read is looked up once all writes are known.
-                self.push(number, operation, RegisterAction::Read(None), &first);
-            }
+                (KeyOperation::Read, _, HistoryOutcome::Ok) => RegisterAction::Read(None),
+                _ => continue,
+            };
+            let known = operation.outcome() == HistoryOutcome::Ok;
+            // Moment 0 belongs to the initial values.
+            self.calls.push(RegisterOperation {
+                session: u32::from(operation.client.0),
+                key: operation.key.0,
+                action,
+                invoked: operation.invoked.order + 1,
+                returned: operation.returned.filter(|_| known).map(|at| at.order + 1),
+                slack: operation.invoked.order - first.earliest(operation),
+                writer: writer_at(operation, self.simulation).map_or(0, |node| u32::from(node.0)),
+            });
+            self.operations.push(Some(operation));
+            self.numbers.push(number);
         }
         writes
     }
 
     pub(super) fn of(history: &'a RunHistory, simulation: &'a Simulation) -> Self {
         let forgotten = history.operations.forgotten();
-        let mut checkable = Self {
-            simulation,
-            calls: Vec::new(),
-            operations: Vec::new(),
-            numbers: Vec::new(),
-            unjudged: 0,
-            forgotten,
-        };
+        let (calls, operations, numbers) = (Vec::new(), Vec::new(), Vec::new());
+        let mut checkable = Self { simulation, calls, operations, numbers, unjudged: 0, forgotten };
         let deleted = first_deletes(history);
         // Nothing is the value before the first write, unless a delete, known or forgotten, may have left it. A delete
         // that the replicas accepted later did not.
@@ -132,28 +139,6 @@ impl<'a> CheckableHistory<'a> {
         checkable.numbers = kept().map(|index| checkable.numbers[index]).collect();
         checkable.calls = calls.all;
         checkable
-    }
-
-    fn push(
-        &mut self,
-        number: u64,
-        operation: &'a RunOperation,
-        action: RegisterAction,
-        first: &FirstReturns,
-    ) {
-        let known = operation.outcome() == HistoryOutcome::Ok;
-        // Moment 0 belongs to the initial values.
-        self.calls.push(RegisterOperation {
-            session: u32::from(operation.client.0),
-            key: operation.key.0,
-            action,
-            invoked: operation.invoked.order + 1,
-            returned: operation.returned.filter(|_| known).map(|at| at.order + 1),
-            slack: operation.invoked.order - first.earliest(operation),
-            writer: writer_at(operation, self.simulation).map_or(0, |node| u32::from(node.0)),
-        });
-        self.operations.push(Some(operation));
-        self.numbers.push(number);
     }
 
     /// True if linearizable keys make the whole history linearizable. Touching writes to several keys may have an order
@@ -270,23 +255,20 @@ impl<'a> CheckableHistory<'a> {
         given_up: usize,
         seen: usize,
     ) -> PropertyVerdict {
-        let unknown = if seen == 0 || self.calls.iter().all(RegisterOperation::is_write) {
-            Some(match self.unjudged {
-                0 => NOTHING_READ.to_owned(),
-                _ => format!("{NOTHING_READ} that tells: counters, sets, siblings and nothing at all do not"),
-            })
+        let has_no_read = seen == 0 || self.calls.iter().all(RegisterOperation::is_write);
+        let why = if has_no_read && self.unjudged == 0 {
+            NOTHING_READ.to_owned()
+        } else if has_no_read {
+            format!("{NOTHING_READ} that tells: counters, sets, siblings and nothing at all do not")
         } else if given_up > 0 {
-            Some("the search was given up: too many operations at a time".to_owned())
+            "the search was given up: too many operations at a time".to_owned()
         } else if self.forgotten > 0 {
-            Some(format!("nothing speaks against it; {} older operations are forgotten", self.forgotten))
+            format!("nothing speaks against it; {} older operations are forgotten", self.forgotten)
         } else {
-            None
+            let says = format!("{says}{}", skipped_text(self.unjudged));
+            return PropertyVerdict::new(subject, Verdict::Holds, says);
         };
-        let skipped = skipped_text(self.unjudged);
-        match unknown {
-            Some(why) => PropertyVerdict::new(subject, Verdict::Unknown(why.clone()), why),
-            None => PropertyVerdict::new(subject, Verdict::Holds, format!("{says}{skipped}")),
-        }
+        PropertyVerdict::unknown(subject, why)
     }
 }
 

@@ -13,14 +13,14 @@
 //! The order of lines stands for time. So a write is invoked as early within its instant as its own client allows: then it
 //! overlaps the operations that it only touches. Lines cannot say that of two clients who both do several things at one instant.
 
-use std::{collections::BTreeMap, fmt, sync::Arc};
+use std::{collections::BTreeMap, sync::Arc};
 
-use super::{FirstReturns, RunHistory, RunOperation, writer_at};
+use super::{FirstReturns, Point, RunHistory, RunOperation, writer_at};
 use crate::{
     action::KeyOperation,
     base::{ClientId, KeyId, OperationId, SimTime},
     check::history::{HistoryOutcome, HistoryValue, ObjectModel, RecordedOperation, SourceLines},
-    data::{CrdtUpdate, KeyState, Value, ValueKind},
+    data::{CrdtUpdate, Value, ValueKind},
     sim::{self, Simulation},
 };
 
@@ -53,21 +53,20 @@ pub enum Phase {
 }
 
 /// Why no model knows a run.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unmodelled {
-    /// A key that is a counter.
+    #[error("`{0}` is a counter, and no model of a register or a set knows one")]
     Counter(Arc<str>),
-    /// A register and a set: a history has one model.
+    #[error("`{register}` is a register and `{set}` a set, and a history has one model")]
     Mixed { register: Arc<str>, set: Arc<str> },
-    /// A read that returned several values at once.
+    #[error("a read of `{key}` ({op}) returned {count} values at once, and a register holds one")]
     Siblings { op: OperationId, key: Arc<str>, count: usize },
-    /// Nobody asked anything.
+    #[error("nobody asked anything")]
     Nothing,
 }
 
 /// What one operation is to a model.
-struct Draft<'a> {
-    operation: &'a RunOperation,
+struct Draft {
     function: &'static str,
     argument: HistoryValue,
     result: HistoryValue,
@@ -90,10 +89,6 @@ impl RunHistory {
         let chosen = |operation: &&RunOperation| key.is_none_or(|key| key == operation.key);
         let operations: Vec<&RunOperation> = self.operations.iter().filter(chosen).collect();
         let model = model(&operations, simulation)?;
-        let drafts: Vec<Draft<'_>> = operations
-            .iter()
-            .map(|operation| draft(operation, model, simulation))
-            .collect::<Result<_, _>>()?;
         let first = first_values(&operations, model, simulation);
         let invocations = invocations(&operations, &FirstReturns::of(self), simulation);
         let (processes, threads) = processes(&operations, &invocations, u64::from(!first.is_empty()));
@@ -101,25 +96,16 @@ impl RunHistory {
             Some(_) => value,
             None => HistoryValue::List(vec![HistoryValue::text(&simulation.keys()[id.index()]), value]),
         };
-        let mut events = Vec::with_capacity(2 * (first.len() + drafts.len()));
+        let mut events = Vec::with_capacity(2 * (first.len() + operations.len()));
         for (id, function, value) in first {
             for kind in [Phase::Invoke, Phase::Return(HistoryOutcome::Ok)] {
-                let (process, value) = (threads - 1, in_pairs(id, value.clone()));
-                events.push(Event {
-                    order: None,
-                    at: SimTime::ZERO,
-                    process,
-                    kind,
-                    function,
-                    value,
-                    op: None,
-                });
+                let (process, value, at) = (threads - 1, in_pairs(id, value.clone()), SimTime::ZERO);
+                events.push(Event { order: None, at, process, kind, function, value, op: None });
             }
         }
-        for (Draft { operation, function, argument, result, outcome }, (process, order)) in
-            drafts.into_iter().zip(processes.into_iter().zip(invocations))
-        {
-            let event = |point: super::Point, kind, value| Event {
+        for ((operation, process), order) in operations.into_iter().zip(processes).zip(invocations) {
+            let Draft { function, argument, result, outcome } = draft(operation, model, simulation)?;
+            let event = |point: Point, kind, value| Event {
                 order: Some(point.order),
                 at: point.at.at,
                 process,
@@ -128,7 +114,7 @@ impl RunHistory {
                 value: in_pairs(operation.key, value),
                 op: Some(operation.op),
             };
-            events.push(event(super::Point { order, ..operation.invoked }, Phase::Invoke, argument));
+            events.push(event(Point { order, ..operation.invoked }, Phase::Invoke, argument));
             events.extend(operation.returned.map(|at| event(at, Phase::Return(outcome), result)));
         }
         events.sort_by_key(|event| (event.order, event.op.is_some() && event.kind != Phase::Invoke));
@@ -158,11 +144,8 @@ impl Modelled {
                     });
                 }
                 Phase::Return(outcome) => {
-                    let Some(operation) =
-                        open.remove(&event.process).and_then(|place| operations.get_mut(place))
-                    else {
-                        continue;
-                    };
+                    let Some(place) = open.remove(&event.process) else { continue };
+                    let operation = &mut operations[place];
                     operation.outcome = outcome;
                     operation.result = event.value.clone();
                     operation.returned = (outcome != HistoryOutcome::Unknown).then_some(line as u64);
@@ -196,18 +179,15 @@ fn model(operations: &[&RunOperation], simulation: &Simulation) -> Result<Object
     }
 }
 
-fn draft<'a>(
-    operation: &'a RunOperation,
-    model: ObjectModel,
-    simulation: &Simulation,
-) -> Result<Draft<'a>, Unmodelled> {
+fn draft(operation: &RunOperation, model: ObjectModel, simulation: &Simulation) -> Result<Draft, Unmodelled> {
+    let key = || Arc::clone(&simulation.keys()[operation.key.index()]);
     let (function, argument) = match &*operation.act {
         KeyOperation::Read => ("read", HistoryValue::Nil),
         KeyOperation::Write { value, .. } => ("write", term(value)),
         KeyOperation::Update(CrdtUpdate::Add(element)) => ("add", term(element)),
         KeyOperation::Update(CrdtUpdate::Remove(element)) => ("remove", term(element)),
         KeyOperation::Update(CrdtUpdate::Increment(_) | CrdtUpdate::Decrement(_)) => {
-            return Err(Unmodelled::Counter(Arc::clone(&simulation.keys()[operation.key.index()])));
+            return Err(Unmodelled::Counter(key()));
         }
     };
     let outcome = match (&*operation.act, operation.outcome()) {
@@ -215,26 +195,14 @@ fn draft<'a>(
         (KeyOperation::Read | KeyOperation::Write { .. } | KeyOperation::Update(_), outcome) => outcome,
     };
     let result = match &operation.answer {
-        Some(sim::OperationOutcome::Found(held)) => {
-            found(held, model).map_err(|count| Unmodelled::Siblings {
-                op: operation.op,
-                key: Arc::clone(&simulation.keys()[operation.key.index()]),
-                count,
-            })?
-        }
+        Some(sim::OperationOutcome::Found(held)) => match held.versions() {
+            [] => model.initial(),
+            [one] => term(&one.value),
+            all => return Err(Unmodelled::Siblings { op: operation.op, key: key(), count: all.len() }),
+        },
         Some(_) | None => argument.clone(),
     };
-    Ok(Draft { operation, function, argument, result, outcome })
-}
-
-/// What a read returned; an error with the number of values where they are several.
-fn found(held: &KeyState, model: ObjectModel) -> Result<HistoryValue, usize> {
-    match (held.versions(), model) {
-        ([], ObjectModel::Set) => Ok(HistoryValue::set(Vec::new())),
-        ([], _) => Ok(HistoryValue::Nil),
-        ([one], _) => Ok(term(&one.value)),
-        (several, _) => Err(several.len()),
-    }
+    Ok(Draft { function, argument, result, outcome })
 }
 
 pub(super) fn term(value: &Value) -> HistoryValue {
@@ -259,13 +227,10 @@ fn first_values(
         if !operations.iter().any(|operation| operation.key == *key) {
             continue;
         }
-        match model {
-            ObjectModel::Set => {
-                first.extend(value.elements().iter().map(|element| (*key, "add", term(element))));
-            }
-            ObjectModel::Register | ObjectModel::CasRegister | ObjectModel::Kv | ObjectModel::Counter => {
-                first.push((*key, "write", term(value)));
-            }
+        if model == ObjectModel::Set {
+            first.extend(value.elements().iter().map(|element| (*key, "add", term(element))));
+        } else {
+            first.push((*key, "write", term(value)));
         }
     }
     first
@@ -309,24 +274,4 @@ fn processes(operations: &[&RunOperation], invocations: &[u64], more: u64) -> (V
     }
     let count = threads.len() as u64 + more;
     (places.into_iter().map(|(place, ended)| place + ended * count).collect(), count)
-}
-
-impl fmt::Display for Unmodelled {
-    fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
-        match self {
-            Self::Counter(key) => {
-                write!(f, "`{key}` is a counter, and no model of a register or a set knows one")
-            }
-            Self::Mixed { register, set } => {
-                write!(f, "`{register}` is a register and `{set}` a set, and a history has one model")
-            }
-            Self::Siblings { op, key, count } => {
-                write!(
-                    f,
-                    "a read of `{key}` ({op}) returned {count} values at once, and a register holds one"
-                )
-            }
-            Self::Nothing => f.write_str("nobody asked anything"),
-        }
-    }
 }
