@@ -162,12 +162,8 @@ impl SystemProfile {
         // The duration may stand in a map: `{timeout: 1s}`.
         let nanos = value.trim_end_matches('}').rsplit(' ').next().and_then(|it| parse_duration(it).ok());
         let in_units = |unit: u64| (nanos.unwrap_or(0) / unit).to_string();
-        Some(
-            template
-                .replace("{s}", &in_units(1_000_000_000))
-                .replace("{ms}", &in_units(1_000_000))
-                .replace("{}", value),
-        )
+        let text = template.replace("{s}", &in_units(1_000_000_000)).replace("{ms}", &in_units(1_000_000));
+        Some(text.replace("{}", value))
     }
 
     /// False if the real system cannot be set up as the change asks.
@@ -219,11 +215,10 @@ pub fn all_settings() -> Vec<&'static DefaultSetting> {
         let mut next = None;
         for setting in profile.settings() {
             let known = all.iter().position(|known| known.path == setting.path);
-            let index = known.unwrap_or_else(|| {
-                let index = next.unwrap_or(all.len());
+            let index = known.or(next).unwrap_or(all.len());
+            if known.is_none() {
                 all.insert(index, setting);
-                index
-            });
+            }
             next = Some(index + 1);
         }
     }

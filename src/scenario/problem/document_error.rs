@@ -158,19 +158,15 @@ pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> O
     if folded.chars().count() > MAX_QUOTED_LENGTH {
         return None;
     }
-    valid
-        .into_iter()
-        .filter_map(|name| {
-            let candidate = normalized(name);
-            let distance = damerau_levenshtein(&folded, &candidate);
-            let near =
-                distance <= (candidate.chars().count() / 3).max(1) && distance < candidate.chars().count();
-            let begins = folded.chars().count() >= 3
-                && (candidate.starts_with(&folded) || folded.starts_with(&candidate) && candidate.len() >= 3);
-            (near || begins).then_some((!near, distance, name))
-        })
-        .min_by_key(|(far, distance, _)| (*far, *distance))
-        .map(|(.., name)| name)
+    let rank = |name: &'a str| {
+        let candidate = normalized(name);
+        let (distance, length) = (damerau_levenshtein(&folded, &candidate), candidate.chars().count());
+        let near = distance <= (length / 3).max(1) && distance < length;
+        let begins = folded.chars().count() >= 3
+            && (candidate.starts_with(&folded) || folded.starts_with(&candidate) && candidate.len() >= 3);
+        (near || begins).then_some(((!near, distance), name))
+    };
+    valid.into_iter().filter_map(rank).min_by_key(|(rank, _)| *rank).map(|(_, name)| name)
 }
 
 /// "did you mean `latency`?", or the whole list if no name is near and the list is short.

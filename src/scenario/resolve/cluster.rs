@@ -24,32 +24,25 @@ impl PresetResolver<'_> {
     pub(super) fn replicas(&mut self, replicas: Option<&ReplicasConfig>, top: PathRef) -> Vec<ReplicaSpec> {
         let cluster = top.key("cluster");
         let at = cluster.key("replicas");
-        let specs = match replicas {
-            None => default_replicas(DEFAULT_REPLICAS),
-            Some(ReplicasConfig::Count(count)) => {
-                let count = usize::try_from(*count).unwrap_or(usize::MAX);
-                self.check_replica_count(count, &at);
-                default_replicas(count.clamp(1, MAX_REPLICAS))
-            }
-            Some(ReplicasConfig::Listed(items)) => {
-                self.check_replica_count(items.len(), &at);
-                self.listed_replicas(items, &at)
-            }
+        let count = match replicas {
+            None => DEFAULT_REPLICAS,
+            Some(ReplicasConfig::Count(count)) => usize::try_from(*count).unwrap_or(usize::MAX),
+            Some(ReplicasConfig::Listed(items)) => items.len(),
         };
+        if count == 0 {
+            let help = format!("a cluster has 1 to {} replicas", group_digits(MAX_REPLICAS));
+            self.add_error(&at, "there are no replicas", help);
+        }
+        self.check_max(count, MAX_REPLICAS, "replicas", &at);
         // Never empty, so that every problem after this one can be looked for.
-        let specs = if specs.is_empty() { default_replicas(1) } else { specs };
+        let specs = match replicas {
+            Some(ReplicasConfig::Listed(items)) if count > 0 => self.listed_replicas(items, &at),
+            _ => default_replicas(count.clamp(1, MAX_REPLICAS)),
+        };
         for spec in &specs {
             self.replicas.add(&spec.name);
         }
         specs
-    }
-
-    fn check_replica_count(&mut self, count: usize, at: PathRef) {
-        if count == 0 {
-            let help = format!("a cluster has 1 to {} replicas", group_digits(MAX_REPLICAS));
-            self.add_error(at, "there are no replicas", help);
-        }
-        self.check_max(count, MAX_REPLICAS, "replicas", at);
     }
 
     fn listed_replicas(&mut self, items: &[ReplicaItem], at: PathRef) -> Vec<ReplicaSpec> {

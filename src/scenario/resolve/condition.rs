@@ -5,7 +5,7 @@ use crate::{
         Condition, CountRange, ExpectedOutcome, OperationCondition, OperationKind, ReadCondition,
         ReplicaCondition,
     },
-    base::{ClientId, KeyId, NodeId, Probability, SimDuration},
+    base::{ClientId, KeyId, Probability, SimDuration},
     data::Value,
     scenario::{
         file::{
@@ -34,11 +34,7 @@ impl PresetResolver<'_> {
                 let within = converged.within.map(|it| self.span(it, &at.key("converged").key("within")));
                 Condition::Converged { within }
             }
-            ConditionFields { replica: Some(replica), .. } => {
-                let node = self.node(replica, &at.key("replica"));
-                let key = test.key.as_ref().map_or(KeyId(0), |key| self.key(key, &at.key("key")));
-                self.replica_condition(test, (node, key), at)
-            }
+            ConditionFields { replica: Some(name), .. } => self.replica_condition(name, test, at),
             ConditionFields { primary: Some(name), .. } => {
                 self.require_primary(&at.key("primary"));
                 Condition::Primary(self.node(name, &at.key("primary")))
@@ -72,12 +68,9 @@ impl PresetResolver<'_> {
         test.by.as_deref().map(|name| self.client(name, &at.key("by")))
     }
 
-    fn replica_condition(
-        &mut self,
-        test: &ConditionFields,
-        (node, key): (NodeId, KeyId),
-        at: PathRef,
-    ) -> Condition {
+    fn replica_condition(&mut self, name: &str, test: &ConditionFields, at: PathRef) -> Condition {
+        let node = self.node(name, &at.key("replica"));
+        let key = test.key.as_ref().map_or(KeyId(0), |key| self.key(key, &at.key("key")));
         let replica = |expected| Condition::Replica { node, key, expected };
         match test {
             ConditionFields { holds: Some(holds), .. } => {

@@ -130,12 +130,7 @@ pub(super) fn in_unit(value: u64, unit: u64) -> Option<String> {
 
 /// The shortest of the decimals `value` has in `units`; of equals, the one listed first.
 pub(super) fn shortest(value: u64, units: &[UnitScale]) -> String {
-    if value == 0 {
-        return "0".to_owned();
-    }
-    units
-        .iter()
-        .filter_map(|(name, factor)| in_unit(value, *factor).map(|number| number + name))
-        .min_by_key(String::len)
-        .unwrap_or_else(|| value.to_string())
+    let literals = units.iter().filter_map(|(name, factor)| Some(in_unit(value, *factor)? + name));
+    // Zero is less than every unit, and needs none.
+    literals.min_by_key(String::len).unwrap_or_else(|| value.to_string())
 }
