@@ -19,7 +19,7 @@ use crate::{
         },
         limits::{MAX_LATENCY_PERCENT, MAX_REPLICAS, MAX_SET_LINKS},
         path::{BorrowedPath, PathRef},
-        problem::quoted,
+        problem::{quoted, suggestion},
     },
 };
 
@@ -116,23 +116,16 @@ impl PresetResolver<'_> {
         }
         let pairs = self.directed_links(link, &at);
         let known = |name: &String| self.replicas.find(name).map(NodeId::at);
-        let scopes = match &link.between {
-            Some([one, other])
-                if let (Some(one), Some(other), 2) = (known(one), known(other), pairs.len()) =>
-            {
-                vec![LinkSelector::Between(one, other)]
-            }
-            _ => {
-                self.check_max(pairs.len(), MAX_SET_LINKS, "links for one step", &at);
-                let scope = |(from, to): (NodeId, NodeId)| LinkSelector::OneWay { from, to };
-                pairs.into_iter().take(MAX_SET_LINKS).map(scope).collect()
-            }
+        let scopes = if let Some([one, other]) = &link.between
+            && let (Some(one), Some(other), 2) = (known(one), known(other), pairs.len())
+        {
+            vec![LinkSelector::Between(one, other)]
+        } else {
+            let pairs = self.up_to(&pairs, MAX_SET_LINKS, "links for one step", &at);
+            pairs.map(|(_, &(from, to))| LinkSelector::OneWay { from, to }).collect()
         };
-        let command = |scope, change: &LinkChange| Command::SetLink { scope, change: change.clone() };
-        scopes
-            .into_iter()
-            .flat_map(|scope| changes.iter().map(move |change| command(scope, change)))
-            .collect()
+        let commands = |scope| changes.iter().cloned().map(move |change| Command::SetLink { scope, change });
+        scopes.into_iter().flat_map(commands).collect()
     }
 
     /// The changes of a link, in the order in which they apply.
@@ -188,7 +181,7 @@ impl PresetResolver<'_> {
         for name in written.keys().filter(|name| !zones.contains_key(name.as_str())) {
             let message = format!("no replica stands in zone {}", quoted(name));
             let valid = zones.keys().map(|zone| &**zone);
-            self.report.add_unknown_name(&at.key(name).path(), message, name, valid);
+            self.report.add_at_value(&at.key(name), message).help = suggestion(name, valid);
         }
         let mut copies = Vec::new();
         for (name, members) in &zones {

@@ -3,17 +3,16 @@
 //! One of them looks at reads of values that only one write can have left. If the order that these reads force has a cycle,
 //! `check::models` finds it without a search. It ignores all other reads.
 
-use super::{CombinedHistory, ObjectOperation, search::SearchOutcome};
+use super::{CombinedHistory, ObjectOperation};
 use crate::check::{
+    backtracking::{OrderSearchResult, SearchOutcome},
     history::{History, ObjectAction, ObjectHistory, Operation},
     linear::{
         Budget, ConsistencyCheck, HistoryVerdict, ObjectVerdict, ThreadCount, Witness, judge,
         problem::{EncodedAction, EncodedHistory, ObjectEncoding},
         witness::{self, contradiction_text, minimize},
     },
-    models::{
-        ConsistencyModel, OrderSearchResult, RegisterAction, RegisterHistory, RegisterOperation, decide,
-    },
+    models::{ConsistencyModel, RegisterAction, RegisterHistory, RegisterOperation, decide},
 };
 
 /// The steps to find that every key is linearizable, to try a smaller witness, and to try all of them.
@@ -36,27 +35,20 @@ pub fn judge_together(history: &History, budget: Budget, threads: ThreadCount) -
         ObjectVerdict::NothingObserved
     } else if quick.verdicts.iter().all(is_fine) {
         ObjectVerdict::Holds
-    } else if let Some(kept) =
-        combined.find_in_witnesses(history, &quick, budget).or_else(|| combined.find_cycle())
-    {
+    } else if let Some(kept) = combined.find_in_witnesses(&quick, budget).or_else(|| combined.find_cycle()) {
         combined.violated(kept, (history, &together), budget)
     } else {
         let all: Vec<u32> = (0..).take(combined.entries.len()).collect();
         let (found, spent) = combined.has_order(&all, budget);
         steps += spent;
         match found {
-            Ok(true) => ObjectVerdict::Holds,
-            Ok(false) => combined.violated(all, (history, &together), budget),
-            Err(spent) => ObjectVerdict::Exhausted(spent),
+            OrderSearchResult::Order => ObjectVerdict::Holds,
+            OrderSearchResult::NoOrder => combined.violated(all, (history, &together), budget),
+            OrderSearchResult::Exhausted(spent) => ObjectVerdict::Exhausted(spent),
         }
     };
-    let judged = HistoryVerdict {
-        consistency: ConsistencyCheck::Sequential,
-        verdicts: vec![verdict],
-        steps,
-        memory: quick.memory,
-    };
-    (together, judged)
+    let consistency = ConsistencyCheck::Sequential;
+    (together, HistoryVerdict { consistency, verdicts: vec![verdict], steps, memory: quick.memory })
 }
 
 /// Makes one object without a name of the history, and encodes its operations in the same order.
@@ -72,10 +64,8 @@ fn combine(history: &History) -> (History, CombinedHistory) {
             let process = *processes.entry(&operation.process).or_insert(next);
             let name = &operation.function;
             let function = object.key.as_ref().map_or_else(|| name.clone(), |key| format!("{name} {key}"));
-            all.push((
-                Operation { function, ..operation.clone() },
-                ObjectOperation { object: number, process: Some(process), op },
-            ));
+            let entry = ObjectOperation { object: number, process: Some(process), op };
+            all.push((Operation { function, ..operation.clone() }, entry));
         }
     }
     all.sort_by_key(|(operation, _)| operation.invoked);
@@ -92,13 +82,8 @@ fn combine(history: &History) -> (History, CombinedHistory) {
 
 impl CombinedHistory {
     /// The witness against some key, if it has no order here either.
-    fn find_in_witnesses(
-        &self,
-        history: &History,
-        quick: &HistoryVerdict,
-        budget: Budget,
-    ) -> Option<Vec<u32>> {
-        let mut places = vec![Vec::new(); history.objects.len()];
+    fn find_in_witnesses(&self, quick: &HistoryVerdict, budget: Budget) -> Option<Vec<u32>> {
+        let mut places = vec![Vec::new(); self.kinds.len()];
         for (place, entry) in (0..).zip(&self.entries) {
             places[entry.object].push(place);
         }
@@ -109,7 +94,7 @@ impl CombinedHistory {
             _ => None,
         });
         let budget = Budget { steps: TRY_STEPS, ..budget };
-        witnesses.into_iter().find(|kept| self.has_order(kept, budget).0 == Ok(false))
+        witnesses.into_iter().find(|kept| self.has_order(kept, budget).0 == OrderSearchResult::NoOrder)
     }
 
     /// Operations that have no order because what their reads force is a cycle. Maybe not the fewest.
@@ -135,13 +120,10 @@ impl CombinedHistory {
         for place in kept {
             remembered[*place as usize] = true;
         }
-        let entries: Vec<ObjectOperation> = self
-            .entries
-            .iter()
-            .zip(remembered)
-            .filter(|(entry, remembered)| *remembered || !entry.op.action.is_read())
-            .map(|(entry, remembered)| if remembered { *entry } else { entry.forgotten() })
-            .collect();
+        let known = |(entry, remembered): (&ObjectOperation, bool)| {
+            if remembered { Some(*entry) } else { (!entry.op.action.is_read()).then(|| entry.forgotten()) }
+        };
+        let entries: Vec<ObjectOperation> = self.entries.iter().zip(remembered).filter_map(known).collect();
         super::search::has_order(&self.kinds, &entries, budget)
     }
 
@@ -159,7 +141,7 @@ impl CombinedHistory {
             }
             let (found, steps) = self.has_order(kept, Budget { steps: TRY_STEPS.min(left), ..budget });
             left = left.saturating_sub(steps + kept.len() as u64);
-            found.ok().map(|order| !order)
+            (!matches!(found, OrderSearchResult::Exhausted(_))).then_some(found == OrderSearchResult::NoOrder)
         });
         let operations: Vec<usize> = kept.into_iter().map(|place| place as usize).collect();
         let object = &together.objects[0];
@@ -185,9 +167,7 @@ impl CombinedHistory {
                 ),
             ],
         };
-        let lines = object.operations[culprit].lines;
-        let witness = Witness { operations, culprit, minimality, explanation, lines };
-        ObjectVerdict::Violated(Some(Box::new(witness)))
+        ObjectVerdict::Violated(Some(Box::new(Witness { operations, culprit, minimality, explanation })))
     }
 }
 
