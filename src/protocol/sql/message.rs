@@ -30,23 +30,15 @@ pub(super) enum SqlMessageBody {
     /// A server asks for a copy of all data.
     RequestCopy,
     /// The primary will send the log after `from`, which is `missed` writes before its end.
-    Accept {
-        from: SqlPosition,
-        missed: u64,
-    },
+    Accept { from: SqlPosition, missed: u64 },
+    /// The primary will not send its log.
     Refuse(ReplicationFault),
+    /// The answer to `RequestCopy`.
     Copy(Arc<DataCopy>),
     /// The next part of the log. Without entries it is a keepalive.
-    Entries {
-        packet: u64,
-        after: SqlPosition,
-        entries: Arc<[SqlEntry]>,
-    },
+    Entries { packet: u64, after: SqlPosition, entries: Arc<[SqlEntry]> },
     /// The standby has all packets up to `packet`. A frozen standby's kernel sends no report with it.
-    Status {
-        packet: u64,
-        report: Option<StandbyReport>,
-    },
+    Status { packet: u64, report: Option<StandbyReport> },
     /// The standby has closed the connection, or does not know it.
     CloseByStandby,
     /// The primary has closed the connection, or does not know it.
@@ -57,6 +49,7 @@ pub(super) enum SqlMessageBody {
     EtcdChanged,
     /// Patroni asks another member for its state.
     Poll,
+    /// The answer to `Poll`.
     PollReply(MemberAnswer),
 }
 
