@@ -16,85 +16,36 @@ pub(crate) type KeyContents = Arc<[(KeyId, KeyState)]>;
 /// `attempt` counts how often a message was sent before. An answer repeats the attempt of its request.
 #[derive(Debug, Clone)]
 pub enum LeaderlessMessage {
-    /// A write for the receiver to store.
-    Write {
-        op: OperationId,
-        key: KeyId,
-        held: KeyState,
-        attempt: u32,
-        /// The replica of the key for which the receiver stands in.
-        instead_of: Option<NodeId>,
-    },
+    /// A write for the receiver to store. `instead_of` is the replica of the key for which the receiver stands in.
+    Write { op: OperationId, key: KeyId, held: KeyState, attempt: u32, instead_of: Option<NodeId> },
     /// The sender has stored the write.
-    WriteAck {
-        op: OperationId,
-        attempt: u32,
-    },
-    Read {
-        op: OperationId,
-        key: KeyId,
-        want: ReadKind,
-        attempt: u32,
-    },
-    ReadReply {
-        op: OperationId,
-        held: KeyState,
-        attempt: u32,
-    },
+    WriteAck { op: OperationId, attempt: u32 },
+    /// A coordinator asks for the receiver's state of a key, or for its digest.
+    Read { op: OperationId, key: KeyId, want: ReadKind, attempt: u32 },
+    /// Answers a read by the sender's state.
+    ReadReply { op: OperationId, held: KeyState, attempt: u32 },
     /// Answers a read by the digest of the sender's state.
-    Digest {
-        op: OperationId,
-        content: u64,
-        attempt: u32,
-    },
+    Digest { op: OperationId, content: u64, attempt: u32 },
     /// The result of a read, for a receiver that lacked some of it.
-    Repair {
-        op: OperationId,
-        key: KeyId,
-        held: KeyState,
-        attempt: u32,
-    },
+    Repair { op: OperationId, key: KeyId, held: KeyState, attempt: u32 },
     /// The sender has stored the state with the digest `content`.
-    RepairAck {
-        op: OperationId,
-        content: u64,
-        attempt: u32,
-    },
+    RepairAck { op: OperationId, content: u64, attempt: u32 },
     /// A client's request, for a replica of the key to coordinate.
     Forward(Arc<ClientRequest>),
     /// The answer for the client.
-    ForwardReply {
-        op: OperationId,
-        answer: OperationOutcome,
-    },
+    ForwardReply { op: OperationId, answer: OperationOutcome },
     /// Opens a round of anti-entropy.
-    Sync {
-        round: u64,
-        exchange: SyncDirection,
-        contents: KeyContents,
-    },
+    Sync { round: u64, exchange: SyncDirection, contents: KeyContents },
     /// The data that the receiver lacked. After a comparison of digests, `wanted` asks for the keys that the
     /// sender lacks.
-    SyncReply {
-        round: u64,
-        contents: KeyContents,
-        wanted: Option<Box<KeySubset>>,
-    },
+    SyncReply { round: u64, contents: KeyContents, wanted: Option<Box<KeySubset>> },
+    /// One step of a round that compares digests first.
     Compare(Arc<DigestComparison>),
     /// A write that the sender kept while it could not reach the receiver. `cause` is the seed key of the
     /// write.
-    Hint {
-        cause: u64,
-        key: KeyId,
-        held: KeyState,
-        attempt: u32,
-    },
+    Hint { cause: u64, key: KeyId, held: KeyState, attempt: u32 },
     /// The sender has stored the hint.
-    HintAck {
-        cause: u64,
-        key: KeyId,
-        attempt: u32,
-    },
+    HintAck { cause: u64, key: KeyId, attempt: u32 },
 }
 
 /// The answer that a read asks for.
