@@ -12,7 +12,7 @@
 
 use std::sync::Arc;
 
-use crate::base::{NodeId, RandomPurpose, SimDuration};
+use crate::base::{NodeId, RandomPurpose, SimDuration, SimTime};
 
 use super::{Heartbeat, Liveness, ProtocolMessage, ReplicaOutput, Timer, replica_protocol::ReplicaContext};
 
@@ -21,39 +21,35 @@ pub(super) struct FailureDetector {
     /// By node. The replica's own counter outlives a crash, as a restarted process begins a newer generation.
     counters: Vec<u32>,
     /// By node: when its counter last grew here, by the monotonic clock.
-    last_heard: Vec<SimDuration>,
-    last_round: SimDuration,
+    last_heard: Vec<SimTime>,
+    last_round: SimTime,
 }
 
 impl FailureDetector {
     /// Starts with every node counted as heard of now.
     pub(super) fn start(&mut self, ctx: &mut ReplicaContext) {
-        let inputs = &*ctx.inputs;
-        let Some(rules) = inputs.settings.protocol.failure_detector() else { return };
-        let nodes = usize::from(inputs.placement.nodes);
+        let Some(rules) = ctx.inputs.settings.protocol.failure_detector() else { return };
+        let (nodes, now) = (usize::from(ctx.inputs.placement.nodes), ctx.now());
         let own = self.last_heartbeat(ctx.me);
-        self.counters = vec![0; nodes];
+        *self = Self { counters: vec![0; nodes], last_heard: vec![now; nodes], last_round: now };
         self.counters[ctx.me.index()] = own;
-        self.last_heard = vec![inputs.monotonic; nodes];
-        self.last_round = inputs.monotonic;
-        let seed_key = [u64::from(ctx.me.0), u64::from(own)];
-        let mut stream = inputs.seed.stream(RandomPurpose::HeartbeatPhase, seed_key);
-        ctx.set_timer(Timer::Heartbeat, SimDuration(1 + stream.below(rules.gossip_every.0.max(1))));
+        let phase = ctx.draws(RandomPurpose::HeartbeatPhase, u64::from(own)).below(rules.gossip_every.0);
+        ctx.set_timer(Timer::Heartbeat, SimDuration(1 + phase));
     }
 
     /// One round: marks silent nodes as down, and sends the counters to one other node.
     pub(super) fn run_round(&mut self, ctx: &mut ReplicaContext) {
         let Some(rules) = ctx.inputs.settings.protocol.failure_detector() else { return };
         ctx.set_timer(Timer::Heartbeat, rules.gossip_every);
-        let (own, now) = (ctx.me.index(), ctx.inputs.monotonic);
-        let was_paused = now.0.saturating_sub(self.last_round.0) > rules.gossip_every.0.saturating_mul(2);
+        let (own, now) = (ctx.me.index(), ctx.now());
+        let was_paused = now.since(self.last_round).0 > rules.gossip_every.0.saturating_mul(2);
         self.last_round = now;
         if was_paused {
             self.last_heard.fill(now);
         }
         self.counters[own] = self.counters[own].saturating_add(1);
         for node in (0..self.last_heard.len()).filter(|node| *node != own) {
-            if now.0.saturating_sub(self.last_heard[node].0) >= rules.timeout.0 {
+            if now.since(self.last_heard[node]) >= rules.timeout {
                 set_belief(NodeId::at(node), Liveness::Down, ctx);
             }
         }
@@ -62,8 +58,7 @@ impl FailureDetector {
             return;
         }
         let round = (u64::from(ctx.me.0) << 40) | u64::from(self.counters[own]);
-        let mut stream = ctx.inputs.seed.stream(RandomPurpose::HeartbeatPeers, [u64::from(ctx.me.0), round]);
-        let other = stream.index(others);
+        let other = ctx.draws(RandomPurpose::HeartbeatPeers, round).index(others);
         let to = NodeId::at(if other >= own { other + 1 } else { other });
         let counters = Arc::from(self.counters.as_slice());
         ctx.send(to, ProtocolMessage::Heartbeat(Heartbeat { round, counters }));
@@ -87,7 +82,7 @@ impl FailureDetector {
         for (node, (known, received)) in self.counters.iter_mut().zip(counters).enumerate() {
             if node != ctx.me.index() && *received > *known {
                 *known = *received;
-                self.last_heard[node] = ctx.inputs.monotonic;
+                self.last_heard[node] = ctx.now();
                 set_belief(NodeId::at(node), Liveness::Up, ctx);
             }
         }

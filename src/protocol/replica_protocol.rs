@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use crate::{
     action::{AntiEntropy, ClusterSettings, PromotionMethod},
-    base::{KeyId, NodeId, OperationId, SimDuration},
+    base::{KeyId, NodeId, OperationId, RandomPurpose, RandomStream, SimDuration, SimTime},
     data::{ConflictResolution, RevisionPath, Timestamp, TimestampGenerator, Value, Version, VersionVector},
 };
 
@@ -35,6 +35,16 @@ impl ReplicaContext<'_, '_> {
 
     pub(super) fn set_timer(&mut self, timer: Timer, after: SimDuration) {
         self.out.push(ReplicaOutput::SetTimer { timer, after });
+    }
+
+    /// By the monotonic clock.
+    pub(super) fn now(&self) -> SimTime {
+        SimTime(self.inputs.monotonic.0)
+    }
+
+    /// This replica's draws for the thing with this number.
+    pub(super) fn draws(&self, purpose: RandomPurpose, number: u64) -> RandomStream {
+        self.inputs.seed.stream(purpose, [u64::from(self.me.0), number])
     }
 
     /// True if this replica holds `key`.

@@ -20,8 +20,7 @@ impl ReplicaProtocol for ChainReplica {
     /// The periodic run of each replica has a phase of its own.
     fn start(&mut self, ctx: &mut ReplicaContext) {
         self.configuration = ctx.inputs.master.configuration();
-        let seed_key = [u64::from(ctx.me.0), self.cause_count];
-        let phase = ctx.inputs.seed.stream(RandomPurpose::CronPhase, seed_key).below(period(ctx).0);
+        let phase = ctx.draws(RandomPurpose::CronPhase, self.cause_count).below(period(ctx).0);
         ctx.set_timer(Timer::Periodic, SimDuration(phase));
     }
 

@@ -6,7 +6,7 @@
 //! The master removes a replica after a timeout of silence, or when it shuts down. So there is one chain at
 //! any time, and no replica wrongly believes that it is the tail.
 
-use crate::base::{NodeId, SimDuration};
+use crate::base::{NodeId, SimDuration, SimTime};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChainPosition {
@@ -28,7 +28,7 @@ pub struct ChainMaster {
     order: Vec<NodeId>,
     /// By node: when the master last heard of it, by the node's monotonic clock; `None` after a clean
     /// shutdown.
-    last_heard: Vec<Option<SimDuration>>,
+    last_heard: Vec<Option<SimTime>>,
 }
 
 impl ChainMaster {
@@ -37,7 +37,7 @@ impl ChainMaster {
         Self {
             configuration: 1,
             order: (0..count).map(NodeId::at).collect(),
-            last_heard: vec![Some(SimDuration::ZERO); count],
+            last_heard: vec![Some(SimTime::ZERO); count],
         }
     }
 
@@ -79,11 +79,10 @@ impl ChainMaster {
 
     /// `node` is alive. Removes all replicas that have been silent for longer than `timeout`. If all have
     /// been, all stay: the first one to return has every acknowledged write.
-    pub(super) fn on_heartbeat(&mut self, node: NodeId, now: SimDuration, timeout: SimDuration) {
+    pub(super) fn on_heartbeat(&mut self, node: NodeId, now: SimTime, timeout: SimDuration) {
         self.last_heard[node.index()] = Some(now);
-        let is_alive = |node: &NodeId| {
-            self.last_heard[node.index()].is_some_and(|heard| now.0.saturating_sub(heard.0) <= timeout.0)
-        };
+        let is_alive =
+            |node: &NodeId| self.last_heard[node.index()].is_some_and(|at| now.since(at) <= timeout);
         if self.order.iter().any(is_alive) && !self.order.iter().all(is_alive) {
             self.order = self.order.iter().copied().filter(is_alive).collect();
             self.configuration += 1;

@@ -13,7 +13,7 @@ use std::{collections::VecDeque, sync::Arc};
 use super::{ChainMessage, ChainMessageBody as Body, ChainPosition, ChainWrite};
 use crate::{
     action::{ChainPolicy, KeyOperation, Protocol},
-    base::{NodeId, Seed, SimDuration},
+    base::{NodeId, Seed, SimDuration, SimTime},
     data::Version,
     protocol::{
         ClientRequest, OperationOutcome, ReplicaOutput, Timer,
@@ -61,15 +61,14 @@ pub(super) struct JoinState {
     /// Tail: the replicas that got a snapshot and get every write since.
     pub(super) joining_replicas: Vec<NodeId>,
     /// Tail: since when it accepts no new write, so that the next tail can catch up.
-    pub(super) paused_since: Option<SimDuration>,
+    pub(super) paused_since: Option<SimTime>,
     /// Tail: the writes that clients have asked for since then.
     pub(super) paused_requests: Vec<Arc<ClientRequest>>,
 }
 
 fn timeout(ctx: &ReplicaContext) -> SimDuration {
-    let policy =
-        if let Protocol::Chain(policy) = &ctx.inputs.settings.protocol { Some(policy) } else { None };
-    policy.copied().unwrap_or_default().timeout
+    let Protocol::Chain(policy) = &ctx.inputs.settings.protocol else { return SimDuration::ZERO };
+    policy.timeout
 }
 
 /// The time between two periodic runs.
@@ -90,7 +89,7 @@ impl ChainReplica {
     /// Every action begins here: the master learns that this replica is alive, and the replica learns of
     /// changes to the chain.
     pub(super) fn sync_with_master(&mut self, ctx: &mut ReplicaContext) {
-        let (now, timeout) = (ctx.inputs.monotonic, timeout(ctx));
+        let (now, timeout) = (ctx.now(), timeout(ctx));
         ctx.inputs.master.on_heartbeat(ctx.me, now, timeout);
         if self.configuration != ctx.inputs.master.configuration() {
             self.configuration = ctx.inputs.master.configuration();
@@ -114,8 +113,7 @@ impl ChainReplica {
             }
         }
         // The joining replica has not caught up in time, and must ask again.
-        let paused = self.join.paused_since.map(|since| ctx.inputs.monotonic.0.saturating_sub(since.0));
-        if paused.is_some_and(|paused| paused > timeout(ctx).0) {
+        if self.join.paused_since.is_some_and(|at| ctx.now().since(at) > timeout(ctx)) {
             self.end_handover(ctx);
         }
     }
@@ -302,7 +300,7 @@ impl ChainReplica {
             ctx.inputs.master.append(joining);
             self.sync_with_master(ctx);
         } else {
-            self.join.paused_since.get_or_insert(ctx.inputs.monotonic);
+            self.join.paused_since.get_or_insert(ctx.now());
         }
     }
 

@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     action::HintHolder,
-    base::{KeyId, NodeId, OperationId, SimDuration},
+    base::{KeyId, NodeId, OperationId, SimTime},
     data::{KeyState, MergeOutcome},
 };
 
@@ -36,7 +36,7 @@ impl LeaderlessReplica {
         let rules = ctx.inputs.settings.protocol.hints().filter(|_| can_hint(target, ctx.inputs));
         let (Some(rules), Some(write)) = (rules, held.newest()) else { return false };
         self.hints.replay_every = rules.replay_every;
-        let since = ctx.inputs.monotonic;
+        let since = ctx.now();
         let hint = self.hints.hints.entry((target, key)).or_insert(Hint {
             cause,
             held: KeyState::Empty,
@@ -89,7 +89,7 @@ impl LeaderlessReplica {
     fn expire_hints(&mut self, ctx: &mut ReplicaContext) {
         let Some(rules) = ctx.inputs.settings.protocol.tombstones() else { return };
         self.hints.hints.retain(|(target, key), hint| {
-            let is_safe = ctx.inputs.monotonic.0.saturating_sub(hint.since.0) < rules.gc_grace.0;
+            let is_safe = ctx.now().since(hint.since) < rules.gc_grace;
             if let (false, Some(write)) = (is_safe, hint.held.newest()) {
                 ctx.out.push(ReplicaOutput::HintExpired { target: *target, key: *key, write });
             }
@@ -126,7 +126,7 @@ impl LeaderlessReplica {
     }
 
     /// When this hint came, by the monotonic clock.
-    pub(crate) fn hint_since(&self, target: NodeId, key: KeyId) -> Option<SimDuration> {
+    pub(crate) fn hint_since(&self, target: NodeId, key: KeyId) -> Option<SimTime> {
         self.hints.hints.get(&(target, key)).map(|hint| hint.since)
     }
 }

@@ -170,10 +170,8 @@ impl Simulation {
 
     /// True if a hint is older than the grace of tombstones. Its holder will delete it.
     fn is_hint_expired(&self, holder: &Replica, target: NodeId, key: KeyId) -> bool {
-        let rules = self.settings().protocol.tombstones();
-        rules
-            .zip(holder.leaderless().hint_since(target, key))
-            .is_some_and(|(rules, since)| self.monotonic().0.saturating_sub(since.0) >= rules.gc_grace.0)
+        let age = holder.leaderless().hint_since(target, key).map(|at| self.position().at.since(at));
+        self.settings().protocol.tombstones().zip(age).is_some_and(|(rules, age)| age >= rules.gc_grace)
     }
 
     /// True if a replica keeps `write` as a hint for a target that lacks it. The holder may be down.

@@ -24,7 +24,7 @@ use super::{
 };
 use crate::{
     action::{CountedReplicas, LeaderlessPolicy, Protocol, ReadRepair, ReadTargets, SpeculationDelay},
-    base::{KeyId, NodeId, OperationId, SimDuration},
+    base::{KeyId, NodeId, OperationId, SimDuration, SimTime},
     data::KeyState,
 };
 
@@ -62,7 +62,7 @@ impl LeaderlessReplica {
                 want = ReadKind::Digest;
             }
         }
-        let (stage, since) = (ReadStage::Asking, ctx.inputs.monotonic);
+        let (stage, since) = (ReadStage::Asking, ctx.now());
         let read =
             PendingRead { key, cause, block_for, client, asked, replies, merged, stage, since, repairs: 0 };
         let speculates = asks == ReadTargets::Exactly && block_for.counted != CountedReplicas::EachZone;
@@ -105,12 +105,12 @@ impl LeaderlessReplica {
     }
 
     /// Records how long a read took that began at `since`.
-    fn record_latency(&mut self, since: SimDuration, ctx: &ReplicaContext) {
+    fn record_latency(&mut self, since: SimTime, ctx: &ReplicaContext) {
         if let Some(SpeculationDelay::Percentile(_)) = ctx.inputs.settings.protocol.speculative() {
             if self.latencies.len() == MAX_LATENCIES {
                 self.latencies.pop_front();
             }
-            self.latencies.push_back(SimDuration(ctx.inputs.monotonic.0 - since.0));
+            self.latencies.push_back(ctx.now().since(since));
         }
     }
 

@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     action::{LeaderlessPolicy, RequiredResponses},
-    base::{KeyId, NodeId, OperationId, OperationTable, Seed, SimDuration},
+    base::{KeyId, NodeId, OperationId, OperationTable, Seed, SimDuration, SimTime},
     data::KeyState,
 };
 
@@ -153,7 +153,7 @@ pub(super) struct Hint {
     /// True if the hint can be sent. Closing the file takes a round of its own.
     pub(super) is_file_closed: bool,
     /// When it came, by the monotonic clock.
-    pub(super) since: SimDuration,
+    pub(super) since: SimTime,
     /// How often it has been sent.
     pub(super) attempt: u32,
 }
@@ -198,7 +198,7 @@ pub(super) struct PendingRead {
     pub(super) merged: KeyState,
     pub(super) stage: ReadStage,
     /// When it began, by the monotonic clock.
-    pub(super) since: SimDuration,
+    pub(super) since: SimTime,
     /// Counts the repairs sent.
     pub(super) repairs: u32,
 }

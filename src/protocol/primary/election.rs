@@ -23,9 +23,7 @@ use crate::{
 
 use super::{
     ElectionKind, MemberRole, MemberTimer, PromotionCause, ReplicaSetMember, ReplicaSetMessage,
-    ReplicationEvent,
-    link::UpstreamConnection,
-    member_context::{MemberContext, elapsed},
+    ReplicationEvent, link::UpstreamConnection, member_context::MemberContext,
 };
 
 impl ReplicaSetMember {
@@ -38,9 +36,8 @@ impl ReplicaSetMember {
     fn election_timeout(&self, ctx: &MemberContext) -> Option<SimDuration> {
         let FailoverMode::Members { timeout } = ctx.policy.failover else { return None };
         // MongoDB: replElectionTimeoutOffsetLimitFraction, 0.15.
-        let seed_key = [u64::from(ctx.me.0), self.term];
-        let mut stream = ctx.inputs.seed.stream(RandomPurpose::ElectionDelay, seed_key);
-        Some(SimDuration(timeout.0 + stream.below((timeout.0 * 15 / 100).max(1))))
+        let offset = ctx.draws(RandomPurpose::ElectionDelay, self.term).below(timeout.0 * 15 / 100);
+        Some(SimDuration(timeout.0 + offset))
     }
 
     pub(super) fn start_election_timer(&mut self, ctx: &mut MemberContext) {
@@ -54,7 +51,7 @@ impl ReplicaSetMember {
     /// Stands for election if no primary has been heard of for the timeout. Sets the timer again in any case.
     pub(super) fn check_election_timeout(&mut self, ctx: &mut MemberContext) {
         let Some(timeout) = self.election_timeout(ctx) else { return };
-        let silent = elapsed(ctx.now(), self.election.last_heard);
+        let silent = ctx.now().since(self.election.last_heard);
         let after = if self.is_primary() {
             timeout
         } else if silent < timeout {

@@ -13,9 +13,8 @@ use std::mem;
 use crate::base::{NodeId, SimDuration};
 
 use super::{
-    ConnectionId, MemberTimer, ReplicaSetMember, ReplicaSetMessage, ReplicationEvent,
-    link::RunningResync,
-    member_context::{MemberContext, elapsed},
+    ConnectionId, MemberTimer, ReplicaSetMember, ReplicaSetMessage, ReplicationEvent, link::RunningResync,
+    member_context::MemberContext,
 };
 
 impl ReplicaSetMember {
@@ -59,7 +58,7 @@ impl ReplicaSetMember {
     /// Sends the copies that are complete.
     pub(super) fn finish_full_resyncs(&mut self, ctx: &mut MemberContext) {
         for resync in mem::take(&mut self.running_resyncs) {
-            if elapsed(ctx.now(), resync.since) >= ctx.policy.sync_duration {
+            if ctx.now().since(resync.since) >= ctx.policy.sync_duration {
                 self.send_full_data(resync.node, resync.session, ctx);
             } else {
                 self.running_resyncs.push(resync);

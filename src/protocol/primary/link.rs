@@ -1,7 +1,7 @@
 //! The two ends of a connection between a replica and its primary, and the timers of a member.
 
 use super::ConnectionState;
-use crate::base::{LocalTime, NodeId, OperationId};
+use crate::base::{NodeId, OperationId, SimTime};
 
 /// The number of a connection, unique for the replica that opens it.
 pub type ConnectionId = u64;
@@ -16,7 +16,7 @@ pub(super) struct Follower {
     /// False while `acked` is only the offset at which the connection began.
     pub(super) has_acked: bool,
     /// When its last acknowledgement came.
-    pub(super) last_heard: LocalTime,
+    pub(super) last_heard: SimTime,
 }
 
 /// The primary's end while it copies all data for a replica.
@@ -24,7 +24,7 @@ pub(super) struct Follower {
 pub(super) struct RunningResync {
     pub(super) node: NodeId,
     pub(super) session: ConnectionId,
-    pub(super) since: LocalTime,
+    pub(super) since: SimTime,
 }
 
 /// The replica's end.

@@ -7,7 +7,7 @@ use std::{
 
 use crate::{
     action::{PrimaryPolicy, SingleWriteRegion},
-    base::{LocalTime, NodeId, SimDuration},
+    base::{NodeId, SimDuration},
     data::Version,
     protocol::{ReplicaOutput, Timer, replica_of, replica_protocol::ReplicaContext},
 };
@@ -37,11 +37,6 @@ impl DerefMut for MemberContext<'_, '_, '_> {
 }
 
 impl<'a> MemberContext<'_, '_, 'a> {
-    /// By the monotonic clock.
-    pub(super) fn now(&self) -> LocalTime {
-        LocalTime(i64::try_from(self.inputs.monotonic.0).unwrap_or(i64::MAX))
-    }
-
     pub(super) fn send(&mut self, to: NodeId, message: ReplicaSetMessage) {
         if to == self.me {
             self.local_messages.push_back(message);
@@ -88,9 +83,4 @@ impl<'a> MemberContext<'_, '_, 'a> {
         let (accepted_by, _) = replica_of(version.dot.node, self.inputs.placement.nodes);
         self.one_log().is_some() || self.region_of(accepted_by) == Some(home)
     }
-}
-
-/// The time from `earlier` to `now`.
-pub(super) fn elapsed(now: LocalTime, earlier: LocalTime) -> SimDuration {
-    SimDuration(u64::try_from(now.0.saturating_sub(earlier.0)).unwrap_or(0))
 }

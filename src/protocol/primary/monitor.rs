@@ -19,13 +19,13 @@ use std::cmp::Reverse;
 
 use crate::{
     action::MonitorRules,
-    base::{LocalTime, NodeId, RandomPurpose, SimDuration},
+    base::{NodeId, RandomPurpose, SimDuration, SimTime},
     protocol::Liveness,
 };
 
 use super::{
     ElectionKind, MemberReport, MemberRole, MemberTimer, ReplicaSetMessage as Message, ReplicationEvent,
-    member_context::{MemberContext, elapsed},
+    member_context::MemberContext,
 };
 
 /// After this time without success a monitor gives up an attempt, and may try again.
@@ -55,29 +55,29 @@ pub(super) struct Monitor {
     /// By index in the group.
     members: Vec<MonitoredMember>,
     /// The other monitors that believe the primary down, and when they said so.
-    agreeing: Vec<(NodeId, LocalTime)>,
+    agreeing: Vec<(NodeId, SimTime)>,
     /// True if a quorum of monitors agrees that the primary is down.
     is_objectively_down: bool,
     attempt: Option<FailoverAttempt>,
     /// It starts no attempt before this time.
-    not_before: LocalTime,
+    not_before: SimTime,
     round: u64,
-    last_run: LocalTime,
+    last_run: SimTime,
 }
 
 #[derive(Debug, Clone)]
 struct MonitoredMember {
-    last_heard: LocalTime,
+    last_heard: SimTime,
     report: Option<MemberReport>,
     opinion: Liveness,
     /// `None`: the monitor has not checked the role since the last change of primary.
-    last_role_check: Option<LocalTime>,
+    last_role_check: Option<SimTime>,
     /// Since when the member wrongly believes that it is primary.
-    claims_primary_since: Option<LocalTime>,
+    claims_primary_since: Option<SimTime>,
 }
 
 impl MonitoredMember {
-    fn from(now: LocalTime) -> Self {
+    fn from(now: SimTime) -> Self {
         Self {
             last_heard: now,
             report: None,
@@ -91,7 +91,7 @@ impl MonitoredMember {
 #[derive(Debug, Clone)]
 struct FailoverAttempt {
     term: u64,
-    since: LocalTime,
+    since: SimTime,
     votes: Vec<NodeId>,
     /// The member that this monitor has promoted.
     promoted: Option<NodeId>,
@@ -104,18 +104,18 @@ impl Monitor {
             voted_epoch: 1,
             primary,
             config_epoch: 1,
-            members: vec![MonitoredMember::from(LocalTime(0)); members],
+            members: vec![MonitoredMember::from(SimTime::ZERO); members],
             agreeing: Vec::new(),
             is_objectively_down: false,
             attempt: None,
-            not_before: LocalTime(0),
+            not_before: SimTime::ZERO,
             round: 0,
-            last_run: LocalTime(0),
+            last_run: SimTime::ZERO,
         }
     }
 
     /// Starts, or starts again after a crash: believes every member up.
-    pub(super) fn start(&mut self, now: LocalTime) {
+    pub(super) fn start(&mut self, now: SimTime) {
         self.members.fill(MonitoredMember::from(now));
         self.forget_failover();
         self.not_before = now;
@@ -187,13 +187,13 @@ impl Monitor {
     /// writes, and all of them are lost.
     fn check_role(&mut self, node: NodeId, index: usize, report: MemberReport, ctx: &mut MemberContext) {
         let (now, member) = (ctx.now(), &mut self.members[index]);
-        if member.last_role_check.is_some_and(|last| elapsed(now, last) < ROLE_CHECK_PERIOD) {
+        if member.last_role_check.is_some_and(|last| now.since(last) < ROLE_CHECK_PERIOD) {
             return;
         }
         member.last_role_check = Some(now);
         if report.role != MemberRole::Primary || node == self.primary {
             member.claims_primary_since = None;
-        } else if elapsed(now, *member.claims_primary_since.get_or_insert(now)) > DEMOTION_DELAY {
+        } else if now.since(*member.claims_primary_since.get_or_insert(now)) > DEMOTION_DELAY {
             self.send_follow(node, ctx);
         }
     }
@@ -211,11 +211,11 @@ impl Monitor {
         // A monitor that waits for its next attempt wakes exactly then, and not at its next round. Otherwise
         // monitors with the same rounds would compete for ever. (Sentinel varies the period of its timer for
         // the same reason.)
-        let wait = u64::try_from(self.not_before.0.saturating_sub(now.0)).unwrap_or(0);
-        let waits = self.is_objectively_down && (1..period.0).contains(&wait);
-        ctx.set_timer(MemberTimer::Monitor, if waits { SimDuration(wait) } else { period });
+        let wait = self.not_before.since(now);
+        let waits = self.is_objectively_down && (1..period.0).contains(&wait.0);
+        ctx.set_timer(MemberTimer::Monitor, if waits { wait } else { period });
         // The monitor itself was paused, and knows nothing about the time in between (Sentinel: TILT).
-        if elapsed(now, self.last_run) > SimDuration(period.0 * 2) {
+        if now.since(self.last_run) > SimDuration(period.0 * 2) {
             self.members.iter_mut().for_each(|member| member.last_heard = now);
         }
         self.last_run = now;
@@ -224,7 +224,7 @@ impl Monitor {
             ctx.send(*node, Message::Probe { round: self.round });
         }
         for (node, member) in group.iter().zip(&mut self.members) {
-            let is_silent = elapsed(now, member.last_heard) >= monitors.down_after;
+            let is_silent = now.since(member.last_heard) >= monitors.down_after;
             if *node != ctx.me && member.opinion == Liveness::Up && is_silent {
                 member.opinion = Liveness::Down;
                 ctx.emit(ReplicationEvent::Suspected { node: *node });
@@ -244,7 +244,7 @@ impl Monitor {
     fn consider_failover(&mut self, monitors: &MonitorRules, group: &[NodeId], ctx: &mut MemberContext) {
         let now = ctx.now();
         send_to_others(monitors, &Message::AskDown { round: self.round, primary: self.primary }, ctx);
-        self.agreeing.retain(|(_, at)| elapsed(now, *at) <= OPINION_LIFETIME);
+        self.agreeing.retain(|(_, at)| now.since(*at) <= OPINION_LIFETIME);
         let agreeing = u16::try_from(1 + self.agreeing.len()).unwrap_or(u16::MAX);
         let was_objectively_down = self.is_objectively_down;
         self.is_objectively_down = agreeing >= monitors.quorum;
@@ -254,7 +254,7 @@ impl Monitor {
         if !was_objectively_down {
             ctx.emit(ReplicationEvent::AgreedDown { node: self.primary, agreeing });
         }
-        if self.attempt.as_ref().is_some_and(|attempt| elapsed(now, attempt.since) >= RETRY_AFTER) {
+        if self.attempt.as_ref().is_some_and(|attempt| now.since(attempt.since) >= RETRY_AFTER) {
             self.attempt = None;
         }
         if self.attempt.is_none() && now >= self.not_before {
@@ -275,10 +275,8 @@ impl Monitor {
 
     /// A monitor that starts an attempt, or votes for another's, waits before its own next attempt.
     fn delay_next_attempt(&mut self, term: u64, ctx: &MemberContext) {
-        let seed_key = [u64::from(ctx.me.0), term << 1 | 1];
-        let mut stream = ctx.inputs.seed.stream(RandomPurpose::ElectionDelay, seed_key);
-        let pause = RETRY_AFTER.0 + stream.below(MAX_JITTER.0);
-        self.not_before = LocalTime(ctx.now().0.saturating_add(i64::try_from(pause).unwrap_or(i64::MAX)));
+        let jitter = ctx.draws(RandomPurpose::ElectionDelay, term << 1 | 1).below(MAX_JITTER.0);
+        self.not_before = ctx.now() + RETRY_AFTER + SimDuration(jitter);
     }
 
     /// Another monitor asks for a vote.

@@ -82,10 +82,7 @@ impl Simulation {
             offset,
             link,
             behind: primary.and_then(|primary| self.behind(node, primary)),
-            lag: follower.map(|follower| {
-                let heard = u64::try_from(follower.last_heard.0).unwrap_or(0);
-                SimDuration(self.monotonic().0.saturating_sub(heard))
-            }),
+            lag: follower.map(|follower| self.position().at.since(follower.last_heard)),
             rolled_back: (rolled_back.0, rolled_back.1.to_vec()),
             saved,
             region: self.region_view(node),

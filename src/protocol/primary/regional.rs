@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::{
     action::{PrimaryPolicy, ReadConsistency, ReplicaSet},
-    base::{LocalTime, NodeId, OperationId, OperationTable},
+    base::{NodeId, OperationId, OperationTable, SimTime},
     data::{KeyState, Version},
     protocol::{ClientRequest, ReplicaOutput},
 };
@@ -29,7 +29,7 @@ pub(super) struct RegionalState {
     /// The offset up to which every region is known to have the one log.
     pub(super) global_offset: u64,
     /// Where staleness is bounded: the ends of entries that some region may lack, and since when.
-    pub(super) unreplicated: Vec<(u64, LocalTime)>,
+    pub(super) unreplicated: Vec<(u64, SimTime)>,
     /// Reads of the member's own clients.
     pub(super) pending_reads: OperationTable<RegionalRead>,
     /// Strong reads that wait until a majority confirms that this member still leads.
@@ -45,7 +45,7 @@ pub(super) struct UpstreamRegion {
     pub(super) position: Option<LogPosition>,
     /// The offset that was acknowledged last.
     pub(super) acknowledged: u64,
-    pub(super) last_heard: LocalTime,
+    pub(super) last_heard: SimTime,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -86,7 +86,7 @@ impl RegionalState {
                 },
                 position: leads.then(LogPosition::default),
                 acknowledged: 0,
-                last_heard: LocalTime(0),
+                last_heard: SimTime::ZERO,
             }
         };
         let downstream = |(region, group): (usize, &ReplicaSet)| {

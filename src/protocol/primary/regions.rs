@@ -26,9 +26,8 @@ use crate::{
 };
 
 use super::{
-    ConnectionId, MemberRole, ReplicaSetMember, ReplicaSetMessage, UpstreamStatus,
-    log::ENTRY_BYTES,
-    member_context::{MemberContext, elapsed},
+    ConnectionId, MemberRole, ReplicaSetMember, ReplicaSetMessage, UpstreamStatus, log::ENTRY_BYTES,
+    member_context::MemberContext,
 };
 pub use message::{LogPosition, RegionMessage};
 
@@ -110,7 +109,7 @@ impl ReplicaSetMember {
         }
         let StalenessBound { versions, time } = log.bound;
         let missing = |reached: u64| self.log.end().saturating_sub(reached) / ENTRY_BYTES;
-        let is_late = regional.unreplicated.first().is_some_and(|(_, at)| elapsed(ctx.now(), *at) >= time);
+        let is_late = regional.unreplicated.first().is_some_and(|(_, at)| ctx.now().since(*at) >= time);
         let is_behind = |(region, reached): &(usize, &u64)| {
             let missing = missing(**reached);
             *region != log.write_region && missing > 0 && (missing >= versions || is_late)

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::{
     action::{Durability, FailoverMode, PrimaryPolicy},
-    base::{LocalTime, NodeId, OperationTable, RandomPurpose, Seed, SimDuration, WriteId},
+    base::{NodeId, OperationTable, RandomPurpose, Seed, SimDuration, SimTime, WriteId},
     data::Version,
     protocol::{ClientRequest, actor},
 };
@@ -57,7 +57,7 @@ pub struct ReplicaSetMember {
     pub(super) running_resyncs: Vec<RunningResync>,
     pub(super) handover: Option<Box<Handover>>,
     /// By index in the group: when its last message came.
-    pub(super) last_heard: Vec<LocalTime>,
+    pub(super) last_heard: Vec<SimTime>,
 }
 
 /// The last snapshot of a member without a journal. It is always a prefix of the member's log.
@@ -74,7 +74,7 @@ pub(super) struct ElectionState {
     /// The newest term in which it has voted. Outlives a crash.
     pub(super) voted_term: u64,
     /// When it last heard from a primary, or voted.
-    pub(super) last_heard: LocalTime,
+    pub(super) last_heard: SimTime,
     /// Counts how often it has asked for pre-votes.
     pub(super) pre_vote_round: u32,
     /// The members that would elect it, and the term in which it asked them.
@@ -106,7 +106,7 @@ impl ReplicaSetMember {
         let (primary, members) = (group.initial_primary, Arc::<[NodeId]>::from(group.members.as_slice()));
         let is_primary = primary == me;
         let follower =
-            |node| Follower { node, session: 1, acked: 0, has_acked: true, last_heard: LocalTime(0) };
+            |node| Follower { node, session: 1, acked: 0, has_acked: true, last_heard: SimTime::ZERO };
         let replicas = members.iter().copied().filter(|node| is_primary && *node != primary);
         let is_monitored = policy.monitors().is_some_and(|monitors| monitors.nodes.contains(&me));
         Self {
@@ -137,7 +137,7 @@ impl ReplicaSetMember {
             awaiting_full_resync: Vec::new(),
             running_resyncs: Vec::new(),
             handover: None,
-            last_heard: vec![LocalTime(0); members.len()],
+            last_heard: vec![SimTime::ZERO; members.len()],
             group: members,
         }
     }
@@ -147,17 +147,15 @@ impl ReplicaSetMember {
         if matches!(ctx.policy.durability, Durability::Snapshot { .. }) && self.disk.is_none() {
             self.disk = Some(self.snapshot(ctx));
         }
-        let now = ctx.now();
-        self.last_heard.fill(now);
+        self.last_heard.fill(ctx.now());
         let phase = |kind: u64, period: SimDuration| {
-            let seed_key = [u64::from(ctx.me.0), (self.starts << 8) | kind];
-            SimDuration(ctx.inputs.seed.stream(RandomPurpose::CronPhase, seed_key).below(period.0.max(1)))
+            SimDuration(ctx.draws(RandomPurpose::CronPhase, (self.starts << 8) | kind).below(period.0))
         };
         let cron = phase(0, ctx.policy.ack_every);
         let monitor_phase = ctx.policy.monitors().map(|monitors| phase(1, monitors.period()));
         ctx.set_timer(MemberTimer::Cron, cron);
         if let (Some(monitor), Some(phase)) = (&mut self.monitor, monitor_phase) {
-            monitor.start(now);
+            monitor.start(ctx.now());
             ctx.set_timer(MemberTimer::Monitor, phase);
         }
         if let Durability::Snapshot { every } = ctx.policy.durability {
@@ -290,8 +288,7 @@ impl ReplicaSetMember {
         self.role = MemberRole::Primary;
         self.term = term;
         self.disconnect();
-        let now = ctx.now();
-        self.last_heard.fill(now);
+        self.last_heard.fill(ctx.now());
         ctx.emit(ReplicationEvent::BecamePrimary { term, replid, offset, how });
         self.start_leading_region(ctx);
     }

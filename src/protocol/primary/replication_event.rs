@@ -1,7 +1,7 @@
 //! Events in a replica set, as facts report them, and the state of its members.
 
 use crate::{
-    base::{LocalTime, NodeId, SimDuration, WriteId},
+    base::{NodeId, SimDuration, SimTime, WriteId},
     protocol::sql::SqlEvent,
 };
 
@@ -112,5 +112,5 @@ pub struct FollowerState {
     /// The offset that the replica has acknowledged.
     pub acked: u64,
     /// When the acknowledgement came, by the primary's monotonic clock.
-    pub last_heard: LocalTime,
+    pub last_heard: SimTime,
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use crate::{
     action::{FailoverMode, ProtocolPolicy as _, majority},
-    base::{LocalTime, NodeId, SimDuration},
+    base::{NodeId, SimDuration, SimTime},
     data::Version,
 };
 
@@ -17,7 +17,7 @@ use super::{
     ReplicaSetMessage as Message, ReplicationEvent, Resync,
     link::{Follower, UpstreamConnection},
     log::ENTRY_BYTES,
-    member_context::{MemberContext, elapsed},
+    member_context::MemberContext,
 };
 
 impl ReplicaSetMember {
@@ -49,7 +49,7 @@ impl ReplicaSetMember {
     /// True if the primary has been silent for longer than a connection is kept.
     fn has_lost_its_primary(&self, primary: NodeId, ctx: &MemberContext) -> bool {
         let index = self.group.iter().position(|node| *node == primary);
-        let silent = index.map_or(SimDuration::ZERO, |index| elapsed(ctx.now(), self.last_heard[index]));
+        let silent = index.map_or(SimDuration::ZERO, |index| ctx.now().since(self.last_heard[index]));
         ctx.policy.connection_timeout().is_some_and(|timeout| silent > timeout)
     }
 
@@ -58,8 +58,7 @@ impl ReplicaSetMember {
     fn has_lost_its_majority(&self, ctx: &MemberContext) -> bool {
         let FailoverMode::Members { timeout } = ctx.policy.failover else { return false };
         let now = ctx.now();
-        let alive =
-            |(node, heard): &(&NodeId, &LocalTime)| **node == ctx.me || elapsed(now, **heard) < timeout;
+        let alive = |(node, heard): &(&NodeId, &SimTime)| **node == ctx.me || now.since(**heard) < timeout;
         self.group.iter().zip(&self.last_heard).filter(alive).count() < majority(self.group.len())
     }
 
@@ -375,7 +374,7 @@ impl ReplicaSetMember {
     pub(super) fn good_replicas(&mut self, max_lag: SimDuration, ctx: &MemberContext) -> u16 {
         self.drop_crashed(ctx);
         let now = ctx.now();
-        let good = |follower: &&Follower| elapsed(now, follower.last_heard) <= max_lag;
+        let good = |follower: &&Follower| now.since(follower.last_heard) <= max_lag;
         u16::try_from(self.followers.iter().filter(good).count()).unwrap_or(u16::MAX)
     }
 }

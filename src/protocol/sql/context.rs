@@ -4,7 +4,7 @@ use std::ops::{Deref, DerefMut};
 
 use super::{SqlEvent, SqlTimer, policy::SqlPolicy};
 use crate::{
-    base::{NodeId, RandomPurpose, RandomStream, SimDuration, SimTime},
+    base::{NodeId, RandomPurpose, SimDuration, SimTime},
     protocol::{ReplicaOutput, Timer, primary::ReplicationEvent, replica_protocol::ReplicaContext},
 };
 
@@ -33,7 +33,7 @@ impl DerefMut for SqlContext<'_, '_, '_> {
 impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
     /// Runs `action` with this context, unless another protocol runs.
     pub(super) fn run(replica: &'c mut ReplicaContext<'d, 'a>, action: impl FnOnce(&mut Self)) {
-        let (settings, now) = (replica.inputs.settings, SimTime(replica.inputs.monotonic.0));
+        let (settings, now) = (replica.inputs.settings, replica.now());
         if let Some(policy) = settings.sql() {
             action(&mut Self { replica, policy, now });
         }
@@ -51,11 +51,6 @@ impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
 
     pub(super) fn emit(&mut self, event: SqlEvent) {
         self.out.push(ReplicaOutput::Replication(ReplicationEvent::Sql(event)));
-    }
-
-    /// This server's draws for the thing with this number.
-    pub(super) fn draws(&self, purpose: RandomPurpose, number: u64) -> RandomStream {
-        self.inputs.seed.stream(purpose, [u64::from(self.me.0), number])
     }
 
     /// The time of a task that begins now, drawn from its measured range.

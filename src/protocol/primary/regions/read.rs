@@ -44,8 +44,7 @@ impl ReplicaSetMember {
             return self.send_to_writer(request, regions, ctx);
         }
         let mut candidates = self.available_members(ctx);
-        let seed_key = [u64::from(ctx.me.0), request.cause];
-        let mut stream = ctx.inputs.seed.stream(RandomPurpose::ReadReplica, seed_key);
+        let mut stream = ctx.draws(RandomPurpose::ReadReplica, request.cause);
         for last in (1..candidates.len()).rev() {
             candidates.swap(last, stream.index(last + 1));
         }

@@ -18,7 +18,7 @@ use super::super::{
     Resync,
     link::UpstreamConnection,
     log::ENTRY_BYTES,
-    member_context::{MemberContext, elapsed},
+    member_context::MemberContext,
     regional::{DownstreamRegion, reject_outdated},
 };
 use super::{LogPosition, RegionMessage};
@@ -70,7 +70,7 @@ impl ReplicaSetMember {
         for (region, upstream) in regional.upstreams.iter_mut().enumerate() {
             let members = &ctx.policy.groups[region].members;
             let is_alive = members.get(upstream.contact).is_some_and(|node| ctx.is_believed_up(*node))
-                && elapsed(now, upstream.last_heard) <= timeout;
+                && now.since(upstream.last_heard) <= timeout;
             if is_alive && matches!(upstream.link, UpstreamConnection::Up { .. }) {
                 continue;
             }
