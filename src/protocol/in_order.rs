@@ -4,12 +4,13 @@
 use std::sync::Arc;
 
 use crate::{
-    action::{CausalContext, WritePrecondition},
-    base::WriteId,
+    action::{CausalContext, KeyOperation, WritePrecondition},
     data::{CausalOrder, CrdtUpdate, KeyState, Value, Version},
 };
 
-use super::{ReplicaOutput, primary::DiscardReason, replica_protocol::ReplicaContext};
+use super::{
+    ClientRequest, OperationOutcome, ReplicaOutput, primary::DiscardReason, replica_protocol::ReplicaContext,
+};
 
 /// Replaces the contents of a key by `version`.
 pub(super) fn put(version: &Arc<Version>, ctx: &mut ReplicaContext) {
@@ -50,8 +51,20 @@ pub(super) fn replace_all(contents: &[Arc<Version>], why: DiscardReason, ctx: &m
     }
 }
 
+/// The version of a client's write, which follows all versions of its key; `None` for a read.
+pub(super) fn next_version(request: &ClientRequest, ctx: &mut ReplicaContext) -> Option<Version> {
+    let held = ctx.store.held(request.key);
+    let (value, stamp) = match &*request.action {
+        KeyOperation::Read => return None,
+        KeyOperation::Write { value, stamp, .. } => (value.clone(), *stamp),
+        KeyOperation::Update(update) => (apply_update(held, update), None),
+    };
+    Some(Version { context: held.history(), ..ctx.new_version(request.key, value, stamp) })
+}
+
 /// The plain value of a counter or set after `update`. One replica orders all updates, so no CRDT is needed.
-pub(super) fn apply_update(before: Option<&Value>, update: &CrdtUpdate) -> Value {
+fn apply_update(held: &KeyState, update: &CrdtUpdate) -> Value {
+    let before = held.versions().first().map(|version| &version.value);
     let number = if let Some(Value::Number(number)) = before { *number } else { 0 };
     let elements = if let Some(Value::Set(elements)) = before { elements.to_vec() } else { Vec::new() };
     match update {
@@ -62,18 +75,20 @@ pub(super) fn apply_update(before: Option<&Value>, update: &CrdtUpdate) -> Value
     }
 }
 
-/// True if the condition of a conditional write holds, or if the write has none.
-pub(super) fn check_precondition(
-    context: &CausalContext,
-    held: &KeyState,
-    last_read: Option<WriteId>,
-) -> bool {
-    match context {
-        CausalContext::Last | CausalContext::None | CausalContext::Vector(_) => true,
-        CausalContext::Conditional(WritePrecondition::Absent) => {
-            held.versions().iter().all(|version| version.value.is_tombstone())
-        }
-        CausalContext::Conditional(WritePrecondition::LastRead) => held.newest() == last_read,
-        CausalContext::Conditional(WritePrecondition::Version(write)) => held.newest() == Some(*write),
-    }
+/// The answer to a conditional write whose condition does not hold; `None` for any other request.
+pub(super) fn failed_condition(request: &ClientRequest, held: &KeyState) -> Option<OperationOutcome> {
+    let KeyOperation::Write { context: CausalContext::Conditional(condition), .. } = &*request.action else {
+        return None;
+    };
+    let holds = match condition {
+        WritePrecondition::Absent => !has_value(held),
+        WritePrecondition::LastRead => held.newest() == request.last_read,
+        WritePrecondition::Version(write) => held.newest() == Some(*write),
+    };
+    (!holds).then(|| OperationOutcome::ConditionFailed { found: held.newest() })
+}
+
+/// True if the key has a value that is not deleted.
+pub(super) fn has_value(held: &KeyState) -> bool {
+    held.versions().iter().any(|version| !version.value.is_tombstone())
 }

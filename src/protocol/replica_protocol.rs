@@ -1,6 +1,6 @@
 //! The trait that each protocol implements for one replica, and what a replica has at hand while it acts.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, sync::Arc};
 
 use crate::{
     action::{AntiEntropy, ClusterSettings, PromotionMethod},
@@ -31,6 +31,13 @@ impl ReplicaContext<'_, '_> {
     /// Answers a client that asked this replica.
     pub(super) fn reply(&mut self, op: OperationId, answer: OperationOutcome) {
         self.out.push(ReplicaOutput::Reply { op, answer });
+    }
+
+    /// Reports the version that this replica has made for a client's write.
+    pub(super) fn accept(&mut self, op: OperationId, version: Version) -> Arc<Version> {
+        let version = Arc::new(version);
+        self.out.push(ReplicaOutput::Accepted { op, version: Arc::clone(&version) });
+        version
     }
 
     pub(super) fn set_timer(&mut self, timer: Timer, after: SimDuration) {

@@ -12,12 +12,12 @@ use std::{collections::VecDeque, sync::Arc};
 
 use super::{ChainMessage, ChainMessageBody as Body, ChainPosition, ChainWrite};
 use crate::{
-    action::{ChainPolicy, KeyOperation, Protocol},
+    action::{ChainPolicy, Protocol},
     base::{NodeId, Seed, SimDuration, SimTime},
     data::Version,
     protocol::{
         ClientRequest, OperationOutcome, ReplicaOutput, Timer,
-        in_order::{apply_update, put, replace_all},
+        in_order::{next_version, put, replace_all},
         primary::DiscardReason,
         replica_protocol::ReplicaContext,
     },
@@ -135,18 +135,8 @@ impl ChainReplica {
 
     /// The head adds a write to the order.
     fn write(&mut self, request: &Arc<ClientRequest>, ctx: &mut ReplicaContext) {
-        let held = ctx.store.held(request.key);
-        let context = held.history();
-        let (value, stamp) = match &*request.action {
-            KeyOperation::Read => return,
-            KeyOperation::Write { value, stamp, .. } => (value.clone(), *stamp),
-            KeyOperation::Update(update) => {
-                (apply_update(held.versions().first().map(|version| &version.value), update), None)
-            }
-        };
-        let version = Arc::new(Version { context, ..ctx.new_version(request.key, value, stamp) });
-        ctx.out.push(ReplicaOutput::Accepted { op: request.op, version: Arc::clone(&version) });
-        let write = ChainWrite { version, request: Arc::clone(request) };
+        let Some(version) = next_version(request, ctx) else { return };
+        let write = ChainWrite { version: ctx.accept(request.op, version), request: Arc::clone(request) };
         self.apply_writes(&[write], Some(request.cause), ctx);
     }
 

@@ -28,6 +28,7 @@ use crate::{
     },
     base::{KeyId, NodeId, OperationId, WriteId},
     data::{CrdtState, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version},
+    protocol::in_order::has_value,
 };
 
 impl LeaderlessReplica {
@@ -59,8 +60,7 @@ impl LeaderlessReplica {
     }
 
     fn coordinate_write(&mut self, request: &ClientRequest, version: Version, ctx: &mut ReplicaContext) {
-        let (key, id, version) = (request.key, version.id, Arc::new(version));
-        ctx.out.push(ReplicaOutput::Accepted { op: request.op, version: Arc::clone(&version) });
+        let (key, id, version) = (request.key, version.id, ctx.accept(request.op, version));
         let conflicts = ctx.conflicts(key);
         let mut held = ctx.store.held(key).put(version, conflicts, ctx.inputs.settings.truncate_at);
         let is_applied = self.apply_version(key, &held, ctx);
@@ -84,11 +84,10 @@ impl LeaderlessReplica {
             None => CrdtState::after_disk_loss(kind, key),
         };
         version.context = before.seen().clone();
-        let (id, version) = (version.id, Arc::new(version));
+        let version = ctx.accept(request.op, version);
         let after = KeyState::Crdt(Arc::new(before.with_update(update, &version)));
-        ctx.out.push(ReplicaOutput::Accepted { op: request.op, version });
         let is_applied = self.apply_version(key, &after, ctx);
-        self.replicate(request, id, (&after, is_applied), ctx);
+        self.replicate(request, version.id, (&after, is_applied), ctx);
     }
 
     /// Sends the new state to the other replicas, and answers once enough of them have it.
@@ -223,8 +222,7 @@ impl LeaderlessReplica {
 
 /// True if a delete needs a revision to delete, and this replica shows none (`PouchDB` 9.0 answers 404).
 fn has_no_revision_to_delete(key: KeyId, ctx: &ReplicaContext) -> bool {
-    ctx.conflicts(key).keeps_revisions()
-        && ctx.store.held(key).versions().iter().all(|version| version.value.is_tombstone())
+    ctx.conflicts(key).keeps_revisions() && !has_value(ctx.store.held(key))
 }
 
 /// The version of a client's write, with the context that the client or this replica has seen.

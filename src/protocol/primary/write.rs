@@ -9,11 +9,11 @@ use std::{mem, sync::Arc};
 
 use crate::{
     action::{DisconnectedReads, KeyOperation, NonPrimaryWrites, PrimaryAccess, ReadPreference},
-    base::{KeyId, OperationId, SimDuration},
-    data::{Timestamp, Value, Version},
+    base::{OperationId, SimDuration},
+    data::Version,
     protocol::{
-        ClientRequest, OperationOutcome, ReplicaOutput, actor,
-        in_order::{apply_update, check_precondition},
+        ClientRequest, OperationOutcome, actor,
+        in_order::{failed_condition, next_version},
     },
 };
 
@@ -71,39 +71,22 @@ impl ReplicaSetMember {
 
     /// Executes a request as the primary.
     pub(super) fn execute(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
-        if !request.is_read() && ctx.policy.access == PrimaryAccess::ReadOnly {
-            return reply(request, OperationOutcome::ReadOnly { primary: ctx.me }, ctx);
-        }
-        if !request.is_read()
-            && let Some(handover) = &mut self.handover
-        {
-            return handover.paused.push(Arc::clone(request));
-        }
-        let held = ctx.store.held(request.key);
-        match &*request.action {
-            KeyOperation::Read if ctx.uses_timestamps() => self.confirm_read(request, ctx),
-            KeyOperation::Read => reply(request, self.read(request, ctx), ctx),
-            KeyOperation::Write { value, context, stamp } => {
-                if check_precondition(context, held, request.last_read) {
-                    self.write(request, value.clone(), *stamp, ctx);
-                } else {
-                    reply(request, OperationOutcome::ConditionFailed { found: held.newest() }, ctx);
-                }
-            }
-            KeyOperation::Update(update) => {
-                let value = apply_update(held.versions().first().map(|version| &version.value), update);
-                self.write(request, value, None, ctx);
-            }
+        if request.is_read() && ctx.uses_timestamps() {
+            self.confirm_read(request, ctx);
+        } else if request.is_read() {
+            reply(request, self.read(request, ctx), ctx);
+        } else if ctx.policy.access == PrimaryAccess::ReadOnly {
+            reply(request, OperationOutcome::ReadOnly { primary: ctx.me }, ctx);
+        } else if let Some(handover) = &mut self.handover {
+            handover.paused.push(Arc::clone(request));
+        } else if let Some(answer) = failed_condition(request, ctx.store.held(request.key)) {
+            reply(request, answer, ctx);
+        } else {
+            self.write(request, ctx);
         }
     }
 
-    fn write(
-        &mut self,
-        request: &Arc<ClientRequest>,
-        value: Value,
-        stamp: Option<Timestamp>,
-        ctx: &mut MemberContext,
-    ) {
+    fn write(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
         let (op, required) = (request.op, ctx.policy.min_replicas);
         if required > 0 {
             let good = self.good_replicas(ctx.policy.max_lag, ctx);
@@ -114,8 +97,8 @@ impl ReplicaSetMember {
         if let Some(region) = self.throttled_by(ctx) {
             return reply(request, OperationOutcome::Throttled { region }, ctx);
         }
-        let version = Arc::new(self.new_version(request.key, value, stamp, ctx));
-        ctx.out.push(ReplicaOutput::Accepted { op, version: Arc::clone(&version) });
+        let Some(version) = self.new_version(request, ctx) else { return };
+        let version = ctx.accept(op, version);
         if ctx.uses_timestamps() && reject_outdated(&version, ctx) {
             return reply(request, OperationOutcome::Written(version.id), ctx);
         }
@@ -142,28 +125,21 @@ impl ReplicaSetMember {
         }
     }
 
-    /// A version that follows all versions of its key in the log.
-    fn new_version(
-        &self,
-        key: KeyId,
-        value: Value,
-        stamp: Option<Timestamp>,
-        ctx: &mut MemberContext,
-    ) -> Version {
-        let held = ctx.store.held(key);
-        let (mut context, last) = (held.history(), held.versions().first().map(|version| version.stamp));
-        let mut version = ctx.new_version(key, value, stamp);
+    /// The version of a client's write, under the actor of this leadership; `None` for a read.
+    fn new_version(&self, request: &ClientRequest, ctx: &mut MemberContext) -> Option<Version> {
+        let mut version = next_version(request, ctx)?;
         version.dot.node = actor(ctx.me, ctx.inputs.placement.nodes, self.leaderships.saturating_sub(1));
         if ctx.uses_timestamps() {
             // A write that lost to one of another region is in the past of this leader all the same.
-            context.raise(version.dot.node, version.dot.counter - 1);
+            version.context.raise(version.dot.node, version.dot.counter - 1);
             // The other regions would ignore a write that is older than the one it replaces. The service does
             // not say what it does if a clock is behind; here the leader stamps later than what it holds.
-            if let (None, Some(last)) = (stamp, last) {
-                version.stamp = version.stamp.max(last.next());
+            let has_own_stamp = matches!(*request.action, KeyOperation::Write { stamp: Some(_), .. });
+            if !has_own_stamp && let Some(last) = ctx.store.held(request.key).versions().first() {
+                version.stamp = version.stamp.max(last.stamp.next());
             }
         }
-        Version { context, ..version }
+        Some(version)
     }
 
     /// Replicas have acknowledged more: answers the clients that waited for that.

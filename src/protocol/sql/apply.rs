@@ -2,7 +2,6 @@
 
 use super::{
     ApplyState, ReplicationFault, SqlEvent, SqlRole, SqlServer, SqlTimer,
-    commit::has_row,
     context::SqlContext,
     log::{LogRecord, RowChange, SqlEntry, SqlPosition},
     policy::BinlogFormat,
@@ -10,7 +9,7 @@ use super::{
 };
 use crate::{
     base::{RandomPurpose, SimDuration, SimTime},
-    protocol::in_order::put,
+    protocol::in_order::{has_value, put},
 };
 
 /// A PostgreSQL standby's disk has an entry after 0.2 to 0.6 ms (PostgreSQL 1).
@@ -86,7 +85,7 @@ impl SqlServer {
             (_, LogRecord::Cleanup | LogRecord::Truncate) => self.resolve_conflict(received_at, ctx),
             (_, LogRecord::Write(version, change)) => {
                 // Only a write on a MariaDB replica makes these differ from the primary (MariaDB 26 to 28).
-                match (change, has_row(ctx.store.held(version.key))) {
+                match (change, has_value(ctx.store.held(version.key))) {
                     (RowChange::Insert, true) => return self.fail(ReplicationFault::DuplicateKey, ctx),
                     (RowChange::Update, false) if ctx.policy.mariadb.binlog_format == BinlogFormat::Row => {
                         return self.fail(ReplicationFault::MissingRow, ctx);

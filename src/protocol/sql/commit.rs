@@ -12,12 +12,11 @@ use super::{
     replica::{CommitStage, PendingCommit, StandbyLink},
 };
 use crate::{
-    action::KeyOperation,
     base::{OperationId, RandomPurpose, Seed, SimDuration},
     data::{KeyState, Value, Version},
     protocol::{
-        ClientRequest, OperationOutcome, ReplicaOutput,
-        in_order::{apply_update, check_precondition, discard, put},
+        ClientRequest, OperationOutcome,
+        in_order::{discard, failed_condition, has_value, next_version, put},
         primary::DiscardReason,
     },
 };
@@ -30,11 +29,6 @@ const LAZY_FLUSH: SimDuration = SimDuration::millis(300);
 const WRITER_SLEEPS_AFTER: SimDuration = SimDuration::secs(10);
 /// One or two of 1,000 commits end at the boundary of a page (PostgreSQL 15).
 const COMMITS_PER_BOUNDARY: u64 = 667;
-
-/// True if the key has a value that is not deleted.
-pub(super) fn has_row(held: &KeyState) -> bool {
-    held.versions().iter().any(|version| !version.value.is_tombstone())
-}
 
 impl SqlServer {
     pub(super) fn serve(&mut self, request: &ClientRequest, ctx: &mut SqlContext) {
@@ -115,25 +109,19 @@ impl SqlServer {
 
     fn execute(&mut self, request: &ClientRequest, ctx: &mut SqlContext) {
         let (op, held) = (request.op, ctx.store.held(request.key).clone());
-        let (value, stamp) = match &*request.action {
-            KeyOperation::Read => return ctx.reply(op, OperationOutcome::Found(held)),
-            KeyOperation::Write { context, .. } if !check_precondition(context, &held, request.last_read) => {
-                return ctx.reply(op, OperationOutcome::ConditionFailed { found: held.newest() });
-            }
-            KeyOperation::Write { value, stamp, .. } => (value.clone(), *stamp),
-            KeyOperation::Update(update) => {
-                (apply_update(held.versions().first().map(|version| &version.value), update), None)
-            }
+        if let Some(answer) = failed_condition(request, &held) {
+            return ctx.reply(op, answer);
+        }
+        let Some(mut version) = next_version(request, ctx) else {
+            return ctx.reply(op, OperationOutcome::Found(held));
         };
-        let mut version = Version { context: held.history(), ..ctx.new_version(request.key, value, stamp) };
         if version.context.get(version.dot.node) + 1 != version.dot.counter {
             // The server has lost writes of its own. This one must not claim to follow them.
             let me = (ctx.me, ctx.inputs.placement.nodes);
             ctx.store.start_actor_epoch();
             version.dot = ctx.store.next_dot(me, request.key);
         }
-        let version = Arc::new(version);
-        ctx.out.push(ReplicaOutput::Accepted { op, version: Arc::clone(&version) });
+        let version = ctx.accept(op, version);
         if self.role == SqlRole::Primary {
             self.commit(op, version, held, ctx);
         } else {
@@ -146,7 +134,7 @@ impl SqlServer {
     fn commit(&mut self, op: OperationId, version: Arc<Version>, replaced: KeyState, ctx: &mut SqlContext) {
         let policy = ctx.policy;
         let was_idle = ctx.now.since(self.commits.appended_at) >= WRITER_SLEEPS_AFTER;
-        let change = match (has_row(&replaced), &version.value) {
+        let change = match (has_value(&replaced), &version.value) {
             (true, _) => RowChange::Update,
             (false, Value::Tombstone) => RowChange::Nothing,
             (false, _) => RowChange::Insert,
