@@ -46,12 +46,10 @@ mod write;
 
 pub use link::{ConnectionId, MemberTimer};
 pub use log::ENTRY_BYTES;
-pub use message::{DataSetInfo, ElectionKind, MemberReport, MessagePayload, ReplicaSetMessage};
+pub use message::{DataSetInfo, ElectionKind, MemberReport, ReplicaSetMessage};
 pub use psync::{EpochHistory, LeaderEpoch, ReplicationId, ReplicationIdPair};
-pub use regional::UpstreamStatus;
 pub use regions::{LogPosition, RegionMessage};
 pub use replica::ReplicaSetMember;
 pub use replication_event::{
-    ConnectionState, DiscardReason, FollowerState, MemberRole, MemberState, PromotionCause, ReplicationEvent,
-    Resync,
+    ConnectionState, DiscardReason, MemberRole, PromotionCause, ReplicationEvent, Resync,
 };

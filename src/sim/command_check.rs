@@ -267,7 +267,7 @@ impl CommandCheck<'_> {
             ensure(!server.takes_writes(), CommandError::AlreadyPrimary)?;
             return server.promotion_error().map_or(Ok(()), |why| Err(CommandError::OrderRefused(why)));
         }
-        let member = self.run.member_state(node).ok_or(CommandError::NoPrimary)?;
+        let member = self.run.member(node).ok_or(CommandError::NoPrimary)?;
         ensure(self.run.settings.regions().is_none(), CommandError::LeaderElected)?;
         ensure(member.role != MemberRole::Primary, CommandError::AlreadyPrimary)
     }

@@ -12,7 +12,7 @@ use crate::{
     protocol::{ClientRequest, OperationOutcome},
 };
 
-use super::{ReplicaSetMember, member_context::MemberContext};
+use super::{ReplicaSetMember, link::Follower, member_context::MemberContext};
 
 impl ReplicaSetMember {
     /// Answers a read from this member's own data.
@@ -36,21 +36,16 @@ impl ReplicaSetMember {
     /// A primary counts only replicas that have acknowledged on their present connection. They have its term
     /// in their logs, and so vote for no candidate that lacks these writes (Raft §5.4.2).
     pub(super) fn advance_commit_point(&mut self) {
-        if !self.is_primary() {
-            return;
-        }
-        let confirmed = self.followers.iter().filter(|follower| follower.has_acked);
-        let mut offsets: Vec<u64> =
-            confirmed.map(|follower| follower.acked).chain([self.log.end()]).collect();
-        let rank = majority(self.group.len()) - 1;
-        if rank < offsets.len() {
-            let (_, offset, _) = offsets.select_nth_unstable_by_key(rank, |offset| Reverse(*offset));
-            self.commit_point = self.commit_point.max(Some(*offset));
+        if self.is_primary() {
+            self.commit_point = self.commit_point.max(self.majority_offset(|follower| follower.has_acked));
         }
     }
 
-    /// Keeps the commit point within a log that is cut back to `offset`.
-    pub(super) fn limit_commit_point(&mut self, offset: u64) {
-        self.commit_point = self.commit_point.map(|known| known.min(offset));
+    /// The offset that a majority of the members has reached: this primary, and the followers that count.
+    pub(super) fn majority_offset(&self, counts: fn(&Follower) -> bool) -> Option<u64> {
+        let acked = self.followers.iter().filter(|follower| counts(follower)).map(|follower| follower.acked);
+        let mut offsets: Vec<u64> = acked.chain([self.log.end()]).collect();
+        let rank = majority(self.group.len()) - 1;
+        (rank < offsets.len()).then(|| *offsets.select_nth_unstable_by_key(rank, |it| Reverse(*it)).1)
     }
 }

@@ -28,7 +28,7 @@ impl ReplicaSetMember {
 
     /// Discards every write after `offset` that the log still has.
     pub(super) fn discard_after(&mut self, offset: u64, why: DiscardReason, ctx: &mut MemberContext) {
-        self.limit_commit_point(offset);
+        self.commit_point = self.commit_point.map(|known| known.min(offset));
         let mut undone = Vec::new();
         while self.log.end() > offset
             && let Some(entry) = self.log.pop()

@@ -28,11 +28,16 @@ pub(super) struct RunningResync {
 }
 
 /// The replica's end.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum UpstreamConnection {
+    #[default]
     Down,
-    Connecting { session: ConnectionId },
-    Up { session: ConnectionId },
+    Connecting {
+        session: ConnectionId,
+    },
+    Up {
+        session: ConnectionId,
+    },
 }
 
 impl UpstreamConnection {

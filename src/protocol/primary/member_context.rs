@@ -73,14 +73,10 @@ impl<'a> MemberContext<'_, '_, 'a> {
         self.policy.regions.as_ref().is_some_and(|regions| regions.one_log().is_none())
     }
 
-    pub(super) fn region_of(&self, node: NodeId) -> Option<usize> {
-        self.policy.groups.iter().position(|group| group.members.contains(&node))
-    }
-
     /// True if region `home` sends `version` to others: with one log every write, otherwise those that it
     /// accepted itself.
     pub(super) fn ships(&self, version: &Version, home: usize) -> bool {
         let (accepted_by, _) = replica_of(version.dot.node, self.inputs.placement.nodes);
-        self.one_log().is_some() || self.region_of(accepted_by) == Some(home)
+        self.one_log().is_some() || self.policy.group_index(accepted_by) == home
     }
 }

@@ -81,17 +81,6 @@ pub enum ReplicaSetMessage {
     Region(Box<RegionMessage>),
 }
 
-/// The part of a message that concerns data.
-#[derive(Debug, Clone, Copy)]
-pub enum MessagePayload<'a> {
-    /// Versions for the receiver to store, oldest first, if it knows the connection.
-    Writes(ConnectionId, &'a [Arc<Version>]),
-    Request(&'a ClientRequest),
-    Answer(&'a OperationOutcome),
-    Region(&'a RegionMessage),
-    Nothing,
-}
-
 /// A member's answer to a monitor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MemberReport {
@@ -136,10 +125,9 @@ impl MessageInfo for ReplicaSetMessage {
             Self::Follow { round, .. } => (3, Kind::FailoverCommand, Some(*round)),
             Self::Region(message) => return message.header(),
         };
-        let carries = match self.payload() {
-            MessagePayload::Writes(_, writes) => writes.iter().map(|version| version.id).max(),
-            MessagePayload::Answer(OperationOutcome::Found(held)) => held.newest(),
-            _ => None,
+        let carries = match self {
+            Self::ForwardReply { answer: OperationOutcome::Found(held), .. } => held.newest(),
+            _ => self.versions().iter().map(|version| version.id).max(),
         };
         MessageHeader { own_cause, carries, ..MessageHeader::on_channel(channel, kind) }
     }
@@ -152,11 +140,7 @@ impl MessageInfo for ReplicaSetMessage {
     }
 
     fn carries_write(&self, write: &Version) -> bool {
-        match self.payload() {
-            MessagePayload::Writes(_, writes) => writes.iter().any(|version| version.id == write.id),
-            MessagePayload::Region(message) => message.carries_write(write),
-            MessagePayload::Answer(_) | MessagePayload::Request(_) | MessagePayload::Nothing => false,
-        }
+        self.versions().iter().any(|version| version.id == write.id)
     }
 }
 
@@ -168,16 +152,13 @@ impl ElectionKind {
 }
 
 impl ReplicaSetMessage {
-    pub fn payload(&self) -> MessagePayload<'_> {
+    /// The versions that the receiver would store, oldest first.
+    pub(super) fn versions(&self) -> &[Arc<Version>] {
         match self {
-            Self::Continue { session, writes, .. } | Self::Data { session, writes, .. } => {
-                MessagePayload::Writes(*session, writes)
-            }
-            Self::Full { session, contents, .. } => MessagePayload::Writes(*session, contents),
-            Self::Forward(request) => MessagePayload::Request(request),
-            Self::ForwardReply { answer, .. } => MessagePayload::Answer(answer),
-            Self::Region(message) => MessagePayload::Region(message),
-            _ => MessagePayload::Nothing,
+            Self::Continue { writes, .. } | Self::Data { writes, .. } => writes,
+            Self::Full { contents, .. } => contents,
+            Self::Region(message) => message.versions(),
+            _ => &[],
         }
     }
 }

@@ -170,8 +170,7 @@ impl Monitor {
             member.opinion = Liveness::Up;
             ctx.emit(ReplicationEvent::Trusted { node: from });
         }
-        let primary = if let MemberRole::Replica { of } = report.role { of } else { Some(from) };
-        if let Some(primary) = primary.filter(|_| report.term > self.config_epoch) {
+        if let Some(primary) = report.role.primary(from).filter(|_| report.term > self.config_epoch) {
             self.primary = primary;
             self.config_epoch = report.term;
             self.epoch = self.epoch.max(report.term);

@@ -199,6 +199,11 @@ impl PrimaryPolicy {
         if self.regions.is_some() { "leader" } else { "primary" }
     }
 
+    /// The index of the replica set of `node`, which is also that of its region. Every replica is in a set.
+    pub(super) fn group_index(&self, node: NodeId) -> usize {
+        self.groups.iter().position(|group| group.members.contains(&node)).unwrap_or(0)
+    }
+
     pub fn group_of(&self, node: NodeId) -> Option<&ReplicaSet> {
         self.groups.iter().find(|group| group.members.contains(&node))
     }

@@ -1,20 +1,14 @@
 //! Replica sets seen from outside: the state of each member, and the data that a message would bring it.
 
-use std::sync::Arc;
-
-use super::policy::NonPrimaryWrites;
+use super::{
+    ConnectionState, MemberRole, RegionMessage, ReplicaSetMember, ReplicaSetMessage as Message,
+    ReplicationId, link::Follower,
+};
 use crate::{
-    action::{OperationKind, ReadPreference},
+    action::{NonPrimaryWrites, OperationKind, ReadPreference},
     base::{KeyId, NodeId, SimDuration, WriteId},
     data::{KeyState, Version},
-    protocol::{
-        ProtocolMessage,
-        primary::{
-            ConnectionState, FollowerState, MemberRole, MemberState, MessagePayload, ReplicaSetMember,
-            ReplicaSetMessage, ReplicationId,
-        },
-        sql::SqlServer,
-    },
+    protocol::{ProtocolMessage, sql::SqlServer},
     sim::{NetworkMessage, Simulation},
 };
 
@@ -49,42 +43,42 @@ pub struct MemberView {
 pub(crate) fn brings_new_data(
     run: &Simulation,
     (from, to): (NodeId, NodeId),
-    message: &ReplicaSetMessage,
+    message: &Message,
     _: impl Fn(NodeId, KeyId, &KeyState) -> bool,
 ) -> bool {
-    match message.payload() {
-        MessagePayload::Writes(session, writes) => {
-            run.member(to).is_some_and(|member| member.is_connected(session)) && run.lacks_any(to, writes)
+    let Some(member) = run.member(to) else { return false };
+    let is_connected = match message {
+        Message::Forward(request) => return !request.is_read(),
+        Message::Continue { session, .. } | Message::Full { session, .. } | Message::Data { session, .. } => {
+            member.upstream.has_session(*session)
         }
-        MessagePayload::Request(request) => !request.is_read(),
-        MessagePayload::Region(message) => run.region_message_brings_new_data(from, to, message),
-        MessagePayload::Answer(_) | MessagePayload::Nothing => false,
-    }
+        Message::Region(message) => {
+            let RegionMessage::Writes { session, .. } = **message else { return false };
+            let region = run.settings().primary().map_or(0, |policy| policy.group_index(from));
+            member.regional.upstreams[region].link.has_session(session)
+        }
+        _ => false,
+    };
+    let is_stored = |version: &Version| {
+        run.held(to, version.key).reflects(version, run.settings().conflict_resolution(version.key))
+    };
+    is_connected && message.versions().iter().any(|version| !is_stored(version))
 }
 
 impl Simulation {
-    fn lacks_any(&self, node: NodeId, writes: &[Arc<Version>]) -> bool {
-        let reflects = |version: &Version| {
-            self.held(node, version.key).reflects(version, self.settings().conflict_resolution(version.key))
-        };
-        writes.iter().any(|version| !reflects(version))
-    }
-
     pub(crate) fn member_view(&self, node: NodeId) -> Option<MemberView> {
-        let MemberState { role, term, replid, offset, link, rolled_back, saved, .. } =
-            self.member_state(node)?;
-        let primary = self.follows(node);
+        let (member, primary) = (self.member(node)?, self.follows(node));
         let follower = primary.and_then(|primary| self.follower(primary, node));
         Some(MemberView {
-            role,
-            term,
-            replid,
-            offset,
-            link,
+            role: member.role,
+            term: member.term,
+            replid: member.identity.replid,
+            offset: member.log.end(),
+            link: member.upstream.state(),
             behind: primary.and_then(|primary| self.behind(node, primary)),
             lag: follower.map(|follower| self.position().at.since(follower.last_heard)),
-            rolled_back: (rolled_back.0, rolled_back.1.to_vec()),
-            saved,
+            rolled_back: (member.rolled_back_count, member.rolled_back.clone()),
+            saved: member.disk.as_ref().map(|disk| disk.offset),
             region: self.region_view(node),
         })
     }
@@ -93,26 +87,21 @@ impl Simulation {
         self.replica_at(node).member()
     }
 
-    /// `None` under another protocol.
-    pub(crate) fn member_state(&self, node: NodeId) -> Option<MemberState<'_>> {
-        self.member(node).map(ReplicaSetMember::state)
-    }
-
     /// The primary that a member follows; `None` for a primary, and for a member that knows none.
     pub fn follows(&self, node: NodeId) -> Option<NodeId> {
-        if let MemberRole::Replica { of } = self.member_state(node)?.role { of } else { None }
+        if let MemberRole::Replica { of } = self.member(node)?.role { of } else { None }
     }
 
     /// What `primary` knows of `node`.
-    fn follower(&self, primary: NodeId, node: NodeId) -> Option<FollowerState> {
-        self.member(primary)?.followers().find(|follower| follower.node == node)
+    fn follower(&self, primary: NodeId, node: NodeId) -> Option<&Follower> {
+        self.member(primary)?.followers.iter().find(|follower| follower.node == node)
     }
 
     /// Bytes that the log of `node` lacks of that of `primary`; `None` if it has other writes instead.
     pub fn behind(&self, node: NodeId, primary: NodeId) -> Option<u64> {
-        let (own, leading) = (self.member_state(node)?, self.member_state(primary)?);
-        let common = own.lineage.common_offset(own.offset, leading.lineage, leading.offset);
-        (common == own.offset).then(|| leading.offset - own.offset)
+        let (own, leading) = (self.member(node)?, self.member(primary)?);
+        let common = own.lineage.common_offset(own.log.end(), &leading.lineage, leading.log.end());
+        (common == own.log.end()).then(|| leading.log.end() - common)
     }
 
     /// The members that are up and believe that they are primary.
@@ -121,7 +110,7 @@ impl Simulation {
     }
 
     pub(crate) fn is_primary(&self, node: NodeId) -> bool {
-        let is_member = || self.member_state(node).is_some_and(|it| it.role == MemberRole::Primary);
+        let is_member = || self.member(node).is_some_and(ReplicaSetMember::is_primary);
         self.is_up(node) && (is_member() || self.sql_server(node).is_some_and(SqlServer::takes_writes))
     }
 
@@ -129,30 +118,22 @@ impl Simulation {
     pub(crate) fn required_primary(&self, node: NodeId, kind: OperationKind) -> Option<NodeId> {
         let policy = self.settings().primary().filter(|policy| policy.regions.is_none())?;
         let needs_primary = kind == OperationKind::Write || policy.reads_from == ReadPreference::Primary;
-        let primary =
-            if let MemberRole::Replica { of } = self.member_state(node)?.role { of } else { Some(node) };
+        let primary = self.member(node)?.role.primary(node);
         primary.filter(|_| needs_primary && policy.writes_elsewhere == NonPrimaryWrites::Refuse)
-    }
-
-    fn term(&self, node: NodeId) -> u64 {
-        self.member_state(node).map_or(0, |state| state.term)
     }
 
     /// Another primary of the same set, with a later term.
     pub fn promoted_after(&self, node: NodeId) -> Option<NodeId> {
-        if let Some(since) = self.sql_server(node).map(SqlServer::promoted_at) {
-            return self
-                .primaries()
-                .find(|other| self.sql_server(*other).is_some_and(|it| it.promoted_at() > since));
-        }
-        let group = self.member(node)?.group();
-        self.primaries().find(|other| group.contains(other) && self.term(*other) > self.term(node))
+        let promoted_at = |node| self.sql_server(node).map(SqlServer::promoted_at);
+        let term = |node| self.member(node).map(|member| member.term);
+        let is_later = |other| self.group(node).contains(&other) && term(other) > term(node);
+        self.primaries().find(|other| is_later(*other) || promoted_at(*other) > promoted_at(node))
     }
 
     /// True if this acknowledgement brings its receiver an offset that it does not know.
     pub(crate) fn is_awaited(&self, message: &NetworkMessage) -> bool {
         let ProtocolMessage::Primary(body) = &message.body else { return false };
-        let ReplicaSetMessage::Ack { offset, .. } = **body else { return false };
+        let Message::Ack { offset, .. } = **body else { return false };
         self.follower(message.to, message.from).is_some_and(|follower| follower.acked < offset)
     }
 }

@@ -3,18 +3,16 @@
 use std::sync::Arc;
 
 use crate::{
-    action::{PrimaryPolicy, ReadConsistency, ReplicaSet},
+    action::{PrimaryPolicy, ReadConsistency},
     base::{NodeId, OperationId, OperationTable, SimTime},
     data::{KeyState, Version},
     protocol::{ClientRequest, ReplicaOutput},
 };
 
-use super::{
-    ConnectionId, ConnectionState, LogPosition, link::UpstreamConnection, member_context::MemberContext,
-};
+use super::{ConnectionId, LogPosition, link::UpstreamConnection, member_context::MemberContext};
 
 /// Only the leader of a region is connected to other regions.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct RegionalState {
     /// The region of this member.
     pub(super) home: usize,
@@ -36,7 +34,7 @@ pub(super) struct RegionalState {
     pub(super) unconfirmed_reads: OperationTable<StrongRead>,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct UpstreamRegion {
     /// The member that is asked, by index in that region.
     pub(super) contact: usize,
@@ -58,54 +56,26 @@ pub(super) struct DownstreamRegion {
     pub(super) announced: u64,
 }
 
-/// A region's connection to another from which it takes writes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct UpstreamStatus {
-    pub region: usize,
-    pub link: ConnectionState,
-    /// The offset up to which it has the other's log; `None`: unknown.
-    pub offset: Option<u64>,
-}
-
 impl RegionalState {
     /// At the start of a run the leaders of all regions are connected to each other, and all members hold the
     /// same.
-    pub(super) fn new(me: NodeId, policy: &PrimaryPolicy) -> Option<Self> {
-        let regions = policy.regions.as_ref()?;
-        let home = policy.groups.iter().position(|group| group.members.contains(&me))?;
-        let leads = policy.groups[home].initial_primary == me;
-        let upstream = |(region, group): (usize, &ReplicaSet)| {
-            let is_connected = leads && regions.feeds(region, home);
-            let contact = group.members.iter().position(|member| *member == group.initial_primary);
-            UpstreamRegion {
-                contact: contact.unwrap_or(0),
-                link: if is_connected {
-                    UpstreamConnection::Up { session: 1 }
-                } else {
-                    UpstreamConnection::Down
-                },
-                position: leads.then(LogPosition::default),
-                acknowledged: 0,
-                last_heard: SimTime::ZERO,
+    pub(super) fn new(me: NodeId, policy: &PrimaryPolicy) -> Self {
+        let Some(regions) = &policy.regions else { return Self::default() };
+        let mut state = Self { home: policy.group_index(me), ..Self::default() };
+        let leads = policy.groups[state.home].initial_primary == me;
+        for (region, group) in policy.groups.iter().enumerate() {
+            let (node, mut upstream) = (group.initial_primary, UpstreamRegion::default());
+            upstream.contact = group.members.iter().position(|member| *member == node).unwrap_or(0);
+            upstream.position = leads.then(LogPosition::default);
+            if leads && regions.feeds(region, state.home) {
+                upstream.link = UpstreamConnection::Up { session: 1 };
             }
-        };
-        let downstream = |(region, group): (usize, &ReplicaSet)| {
-            let node = group.initial_primary;
-            let is_connected = leads && regions.feeds(home, region);
-            is_connected.then_some(DownstreamRegion { node, session: 1, scanned: 0, announced: 0 })
-        };
-        let groups = || policy.groups.iter().enumerate();
-        Some(Self {
-            home,
-            upstreams: groups().map(upstream).collect(),
-            downstreams: groups().map(downstream).collect(),
-            region_offsets: vec![0; policy.groups.len()],
-            committed: 0,
-            global_offset: 0,
-            unreplicated: Vec::new(),
-            pending_reads: OperationTable::default(),
-            unconfirmed_reads: OperationTable::default(),
-        })
+            state.upstreams.push(upstream);
+            let downstream = DownstreamRegion { node, session: 1, scanned: 0, announced: 0 };
+            state.downstreams.push((leads && regions.feeds(state.home, region)).then_some(downstream));
+            state.region_offsets.push(0);
+        }
+        state
     }
 
     pub(super) fn reset_connections(&mut self) {

@@ -10,9 +10,8 @@ use crate::{
 };
 
 use super::{
-    ConnectionId, ElectionKind, EpochHistory, FollowerState, LeaderEpoch, MemberReport, MemberRole,
-    MemberState, MemberTimer, PromotionCause, ReplicaSetMessage as Message, ReplicationEvent, ReplicationId,
-    ReplicationIdPair,
+    ConnectionId, ElectionKind, EpochHistory, LeaderEpoch, MemberReport, MemberRole, MemberTimer,
+    PromotionCause, ReplicaSetMessage as Message, ReplicationEvent, ReplicationId, ReplicationIdPair,
     link::{Follower, RunningResync, UpstreamConnection},
     log::ReplicationLog,
     member_context::MemberContext,
@@ -25,7 +24,8 @@ use super::{
 pub struct ReplicaSetMember {
     pub(super) group: Arc<[NodeId]>,
     // These outlive a crash.
-    pub(super) role: MemberRole,
+    pub(crate) role: MemberRole,
+    /// The term of the primary that it is or follows, as far as it knows.
     pub(super) term: u64,
     pub(super) log: ReplicationLog,
     /// The offset up to which a majority has the log, as far as this member knows; never beyond the log's end.
@@ -37,8 +37,8 @@ pub struct ReplicaSetMember {
     pub(super) disk: Option<DiskSnapshot>,
     pub(super) election: ElectionState,
     pub(super) monitor: Option<Monitor>,
-    /// Only where several regions hold one table.
-    pub(super) regional: Option<Box<RegionalState>>,
+    /// Empty unless several regions hold one table.
+    pub(super) regional: RegionalState,
     /// The last writes rolled back, newest last. MongoDB keeps them in files.
     pub(super) rolled_back: Vec<WriteId>,
     pub(super) rolled_back_count: u64,
@@ -101,8 +101,7 @@ pub(super) struct ReplicatingWrite {
 impl ReplicaSetMember {
     /// A member at the start of a run: all hold the same data, and every replica is connected to the primary.
     pub fn new(me: NodeId, policy: &PrimaryPolicy, seed: Seed) -> Self {
-        // Every replica is in a group.
-        let group = policy.group_of(me).unwrap_or(&policy.groups[0]);
+        let group = &policy.groups[policy.group_index(me)];
         let (primary, members) = (group.initial_primary, Arc::<[NodeId]>::from(group.members.as_slice()));
         let is_primary = primary == me;
         let follower =
@@ -119,7 +118,7 @@ impl ReplicaSetMember {
             disk: None,
             election: ElectionState::default(),
             monitor: is_monitored.then(|| Monitor::new(primary, members.len())),
-            regional: RegionalState::new(me, policy).map(Box::new),
+            regional: RegionalState::new(me, policy),
             rolled_back: Vec::new(),
             rolled_back_count: 0,
             leaderships: u16::from(is_primary),
@@ -169,9 +168,7 @@ impl ReplicaSetMember {
         self.replicating_writes = OperationTable::default();
         self.disconnect();
         self.handover = None;
-        if let Some(regional) = &mut self.regional {
-            regional.crash();
-        }
+        self.regional.crash();
         self.restore_from_disk(ctx);
     }
 
@@ -244,9 +241,7 @@ impl ReplicaSetMember {
             Message::Forward(request) => self.on_forward(request, ctx),
             Message::Region(message) => self.on_region_message(from, message, ctx),
             Message::ForwardReply { op, answer } => {
-                if let Some(regional) = &mut self.regional {
-                    regional.abandon(*op);
-                }
+                self.regional.abandon(*op);
                 ctx.reply(*op, answer.clone());
             }
             Message::Probe { round } => {
@@ -333,35 +328,6 @@ impl ReplicaSetMember {
     /// The other members of the group.
     pub(super) fn others(&self, me: NodeId) -> Vec<NodeId> {
         self.group.iter().copied().filter(|node| *node != me).collect()
-    }
-
-    pub fn group(&self) -> &[NodeId] {
-        &self.group
-    }
-
-    pub fn state(&self) -> MemberState<'_> {
-        MemberState {
-            role: self.role,
-            term: self.term,
-            replid: self.identity.replid,
-            offset: self.log.end(),
-            lineage: &self.lineage,
-            link: self.upstream.state(),
-            rolled_back: (self.rolled_back_count, &self.rolled_back),
-            saved: self.disk.as_ref().map(|disk| disk.offset),
-        }
-    }
-
-    pub fn followers(&self) -> impl Iterator<Item = FollowerState> {
-        self.followers.iter().map(|follower| {
-            let Follower { node, acked, last_heard, .. } = *follower;
-            FollowerState { node, acked, last_heard }
-        })
-    }
-
-    /// True if the member would handle a message of `session`, and not answer it by a reset.
-    pub fn is_connected(&self, session: ConnectionId) -> bool {
-        self.upstream.has_session(session)
     }
 }
 

@@ -1,11 +1,11 @@
-//! Events in a replica set, as facts report them, and the state of its members.
+//! Events in a replica set, as facts report them, and the roles and connections of its members.
 
 use crate::{
-    base::{NodeId, SimDuration, SimTime, WriteId},
+    base::{NodeId, SimDuration},
     protocol::sql::SqlEvent,
 };
 
-use super::{EpochHistory, ReplicationId};
+use super::ReplicationId;
 
 /// An event of a member, or of the monitor beside it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,26 +74,17 @@ pub enum DiscardReason {
     Crashed,
 }
 
-/// The state of a member, as it knows it itself.
-#[derive(Debug, Clone, Copy)]
-pub struct MemberState<'a> {
-    pub role: MemberRole,
-    /// The term of the primary that it is or follows, as far as it knows.
-    pub term: u64,
-    pub replid: ReplicationId,
-    pub offset: u64,
-    pub lineage: &'a EpochHistory,
-    pub link: ConnectionState,
-    /// The number of writes that it has rolled back, and the ids of the newest.
-    pub rolled_back: (u64, &'a [WriteId]),
-    /// The offset of its last snapshot; `None` with a journal.
-    pub saved: Option<u64>,
-}
-
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberRole {
     Primary,
     Replica { of: Option<NodeId> },
+}
+
+impl MemberRole {
+    /// The primary in the eyes of the member `me` that has this role.
+    pub(super) fn primary(self, me: NodeId) -> Option<NodeId> {
+        if let Self::Replica { of } = self { of } else { Some(me) }
+    }
 }
 
 /// A replica's connection to its primary.
@@ -103,14 +94,4 @@ pub enum ConnectionState {
     /// It has asked the primary, and waits for the answer.
     Connecting,
     Up,
-}
-
-/// A primary's knowledge of a replica that follows it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct FollowerState {
-    pub node: NodeId,
-    /// The offset that the replica has acknowledged.
-    pub acked: u64,
-    /// When the acknowledgement came, by the primary's monotonic clock.
-    pub last_heard: SimTime,
 }

@@ -299,8 +299,7 @@ impl ReplicaSetMember {
         ctx: &mut MemberContext,
     ) {
         if term < self.term {
-            let primary = if let MemberRole::Replica { of } = self.role { of } else { Some(ctx.me) };
-            let (session, term) = (session.unwrap_or(0), self.term);
+            let (session, term, primary) = (session.unwrap_or(0), self.term, self.role.primary(ctx.me));
             return ctx.send(from, Message::NotPrimary { session, term, primary });
         }
         let is_newer = match self.role {

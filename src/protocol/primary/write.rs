@@ -28,8 +28,8 @@ const FORWARDED_WAIT_LIMIT: SimDuration = SimDuration::secs(3_600);
 impl ReplicaSetMember {
     pub(super) fn on_request(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
         match &ctx.policy.regions {
-            Some(regions) if request.is_read() => self.read_regional(request, regions, ctx),
-            Some(regions) => self.send_to_writer(request, regions, ctx),
+            Some(_) if request.is_read() => self.read_regional(request, ctx),
+            Some(_) => self.send_to_writer(request, ctx),
             None => self.route(request, ctx),
         }
     }
@@ -61,8 +61,10 @@ impl ReplicaSetMember {
     /// A request that another member has forwarded.
     pub(super) fn on_forward(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
         match self.role {
-            MemberRole::Primary if self.must_relay(ctx) => self.relay(request, ctx),
-            MemberRole::Primary => self.execute(request, ctx),
+            MemberRole::Primary => match self.remote_writer(ctx) {
+                Some(to) => ctx.send(to, ReplicaSetMessage::Forward(Arc::clone(request))),
+                None => self.execute(request, ctx),
+            },
             MemberRole::Replica { of: primary } => {
                 reply(request, OperationOutcome::NotPrimary { primary }, ctx);
             }
@@ -70,7 +72,7 @@ impl ReplicaSetMember {
     }
 
     /// Executes a request as the primary.
-    pub(super) fn execute(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
+    fn execute(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
         if request.is_read() && ctx.uses_timestamps() {
             self.confirm_read(request, ctx);
         } else if request.is_read() {
@@ -179,9 +181,7 @@ impl ReplicaSetMember {
     /// Forgets an operation after its client has given up. Returns how many members are known to have its
     /// write.
     pub(super) fn abandon(&mut self, op: OperationId) -> u16 {
-        if let Some(regional) = &mut self.regional {
-            regional.abandon(op);
-        }
+        self.regional.abandon(op);
         self.replicating_writes.remove(op).map_or(0, |write| 1 + self.acknowledged(write.offset))
     }
 }

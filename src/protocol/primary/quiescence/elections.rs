@@ -4,7 +4,6 @@
 use crate::{
     action::{FailoverMode, PrimaryPolicy, majority},
     base::{NodeId, Probability, SimDuration},
-    protocol::primary::ReplicaSetMember,
     sim::Simulation,
 };
 
@@ -25,8 +24,8 @@ impl Simulation {
         may_recur && sources.any(|source| self.node_ids().any(|receiver| takes_data(receiver, source)))
     }
 
-    fn group(&self, node: NodeId) -> &[NodeId] {
-        self.member(node).map_or(&[], ReplicaSetMember::group)
+    pub(super) fn group(&self, node: NodeId) -> &[NodeId] {
+        self.member(node).map_or(&[], |member| &member.group)
     }
 
     fn can_talk(&self, a: NodeId, b: NodeId) -> bool {

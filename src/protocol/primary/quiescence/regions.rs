@@ -1,13 +1,8 @@
-//! Regions seen from outside: their connections, and the data that a message would bring from one to another.
+//! Regions seen from outside: their connections.
 
 use std::sync::Arc;
 
-use crate::{
-    action::PrimaryPolicy,
-    base::NodeId,
-    protocol::primary::{ConnectionState, RegionMessage},
-    sim::Simulation,
-};
+use crate::{base::NodeId, protocol::primary::ConnectionState, sim::Simulation};
 
 /// A member's region at one instant.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,49 +24,17 @@ pub struct UpstreamView {
 
 impl Simulation {
     /// `None` if there are no regions.
-    pub(crate) fn regional_policy(&self) -> Option<&PrimaryPolicy> {
-        self.settings().primary().filter(|policy| policy.regions.is_some())
-    }
-
-    fn region_of(&self, node: NodeId) -> Option<usize> {
-        self.regional_policy()?.groups.iter().position(|group| group.members.contains(&node))
-    }
-
     pub(super) fn region_view(&self, node: NodeId) -> Option<RegionView> {
-        let (home, regions) = (self.region_of(node)?, self.settings().regions()?);
-        let upstreams = self.member(node)?.upstreams(regions).map(|upstream| {
-            let leader = self.primaries().find(|leader| self.region_of(*leader) == Some(upstream.region));
-            let state = leader.and_then(|leader| self.member_state(leader));
-            let behind = state.zip(upstream.offset).map(|(state, taken)| state.offset.saturating_sub(taken));
-            UpstreamView { from: Arc::clone(&regions.names[upstream.region]), link: upstream.link, behind }
+        let (policy, member) = (self.settings().primary()?, self.member(node)?);
+        let (regions, home) = (policy.regions.as_ref()?, member.regional.home);
+        let upstreams = member.regional.upstreams.iter().enumerate();
+        let upstreams = upstreams.filter(|(region, _)| member.is_primary() && regions.feeds(*region, home));
+        let upstreams = upstreams.map(|(region, upstream)| {
+            let leader = self.primaries().find(|leader| policy.group_index(*leader) == region);
+            let end = leader.and_then(|leader| self.member(leader)).map(|leader| leader.log.end());
+            let behind = end.zip(upstream.position).map(|(end, taken)| end.saturating_sub(taken.offset));
+            UpstreamView { from: Arc::clone(&regions.names[region]), link: upstream.link.state(), behind }
         });
         Some(RegionView { name: Arc::clone(&regions.names[home]), upstreams: upstreams.collect() })
-    }
-
-    /// True if `to` would store data from this message, or if the message asks for a write.
-    pub(super) fn region_message_brings_new_data(
-        &self,
-        from: NodeId,
-        to: NodeId,
-        message: &RegionMessage,
-    ) -> bool {
-        match message {
-            RegionMessage::Writes { session, writes, .. } => {
-                let (region, member) = (self.region_of(from), self.member(to));
-                let connected =
-                    region.zip(member).filter(|(region, it)| it.accepts_writes_from(*region, *session));
-                connected.is_some() && self.lacks_any(to, writes)
-            }
-            RegionMessage::Relay(request) => !request.is_read(),
-            RegionMessage::Resync { .. }
-            | RegionMessage::NotLeader { .. }
-            | RegionMessage::Ack { .. }
-            | RegionMessage::Ping { .. }
-            | RegionMessage::GlobalOffset { .. }
-            | RegionMessage::Read { .. }
-            | RegionMessage::ReadReply { .. }
-            | RegionMessage::ConfirmLeader { .. }
-            | RegionMessage::LeaderConfirmed { .. } => false,
-        }
     }
 }

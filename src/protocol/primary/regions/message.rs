@@ -13,7 +13,7 @@ use std::sync::Arc;
 use crate::{
     base::{KeyId, NodeId, OperationId, WriteId},
     data::{KeyState, Version},
-    protocol::{ClientRequest, MessageHeader, MessageInfo, MessageKind},
+    protocol::{MessageHeader, MessageKind},
 };
 
 use super::super::ConnectionId;
@@ -48,12 +48,10 @@ pub enum RegionMessage {
     ConfirmLeader { op: OperationId, term: u64 },
     /// The sender still follows the leader of this term.
     LeaderConfirmed { op: OperationId, term: u64 },
-    /// A client's request, for the region that accepts writes.
-    Relay(Arc<ClientRequest>),
 }
 
-impl MessageInfo for RegionMessage {
-    fn header(&self) -> MessageHeader<'_> {
+impl RegionMessage {
+    pub(in super::super) fn header(&self) -> MessageHeader<'_> {
         use MessageKind as Kind;
         let (channel, kind, own_cause) = match self {
             Self::Resync { session, .. } => (1, Kind::RegionResync, Some(*session)),
@@ -67,7 +65,6 @@ impl MessageInfo for RegionMessage {
             Self::ReadReply { .. } => (2, Kind::ReadReply, None),
             Self::ConfirmLeader { .. } => (2, Kind::ConfirmLeader, None),
             Self::LeaderConfirmed { .. } => (2, Kind::LeaderConfirmed, None),
-            Self::Relay(_) => (2, Kind::Forward, None),
         };
         let attempt = if let Self::Read { attempt, .. } = self { *attempt } else { 0 };
         let carries = if let Self::ReadReply { held, .. } = self {
@@ -78,14 +75,8 @@ impl MessageInfo for RegionMessage {
         MessageHeader { attempt, own_cause, carries, ..MessageHeader::on_channel(channel, kind) }
     }
 
-    fn carries_write(&self, write: &Version) -> bool {
-        self.versions().iter().any(|version| version.id == write.id)
-    }
-}
-
-impl RegionMessage {
     /// The versions that the receiver would store, oldest first.
-    fn versions(&self) -> &[Arc<Version>] {
+    pub(in super::super) fn versions(&self) -> &[Arc<Version>] {
         if let Self::Writes { writes, .. } = self { writes } else { &[] }
     }
 }

@@ -15,7 +15,7 @@
 use std::sync::Arc;
 
 use crate::{
-    action::{ReadConsistency, RegionPolicy, majority},
+    action::{ReadConsistency, majority},
     base::{NodeId, OperationId, RandomPurpose, SimDuration},
     data::KeyState,
     protocol::{ClientRequest, OperationOutcome},
@@ -33,15 +33,11 @@ use super::RegionMessage;
 const RETRY_AFTER: SimDuration = SimDuration::secs(1);
 
 impl ReplicaSetMember {
-    pub(in super::super) fn read_regional(
-        &mut self,
-        request: &Arc<ClientRequest>,
-        regions: &RegionPolicy,
-        ctx: &mut MemberContext,
-    ) {
+    pub(in super::super) fn read_regional(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
+        let Some(regions) = &ctx.policy.regions else { return };
         let (op, level) = (request.op, request.freshness.unwrap_or(regions.default_level()));
         if level == ReadConsistency::Strong && regions.one_log().is_none() {
-            return self.send_to_writer(request, regions, ctx);
+            return self.send_to_writer(request, ctx);
         }
         let mut candidates = self.available_members(ctx);
         let mut stream = ctx.draws(RandomPurpose::ReadReplica, request.cause);
@@ -51,12 +47,11 @@ impl ReplicaSetMember {
         let required = level.replicas_to_read(self.group.len());
         let (request, answered) = (Arc::clone(request), Vec::new());
         let read = RegionalRead { request, level, candidates, answered, required, attempt: 0, best: None };
-        let Some(regional) = &mut self.regional else { return };
-        regional.pending_reads.insert(op, read);
+        self.regional.pending_reads.insert(op, read);
         for _ in 0..required {
-            self.ask_next(op, regions, ctx);
+            self.ask_next(op, ctx);
         }
-        if self.regional.as_ref().is_some_and(|regional| regional.pending_reads.contains(op)) {
+        if self.regional.pending_reads.contains(op) {
             ctx.set_timer(MemberTimer::RetryRead(op), RETRY_AFTER);
         }
     }
@@ -65,14 +60,10 @@ impl ReplicaSetMember {
         self.group.iter().copied().filter(|node| ctx.is_available(*node)).collect()
     }
 
-    fn pending_read(&mut self, op: OperationId) -> Option<&mut RegionalRead> {
-        self.regional.as_mut()?.pending_reads.get_mut(op)
-    }
-
     /// Asks the next member of the region. If none is left, a session read goes to the leader of the write
     /// region: it has all data that any client has seen.
-    fn ask_next(&mut self, op: OperationId, regions: &RegionPolicy, ctx: &mut MemberContext) {
-        let Some(read) = self.pending_read(op) else { return };
+    fn ask_next(&mut self, op: OperationId, ctx: &mut MemberContext) {
+        let Some(read) = self.regional.pending_reads.get_mut(op) else { return };
         let (key, attempt) = (read.request.key, read.attempt);
         match read.candidates.pop() {
             Some(to) if to == ctx.me => {
@@ -82,12 +73,10 @@ impl ReplicaSetMember {
             Some(to) => ctx.send_to_region(to, RegionMessage::Read { op, key, attempt }),
             None if read.level == ReadConsistency::Session => {
                 let request = Arc::clone(&read.request);
-                if self.is_primary()
-                    && let Some(regional) = &mut self.regional
-                {
-                    regional.pending_reads.remove(op);
+                if self.is_primary() {
+                    self.regional.pending_reads.remove(op);
                 }
-                self.send_to_writer(&request, regions, ctx);
+                self.send_to_writer(&request, ctx);
             }
             None => {}
         }
@@ -101,14 +90,14 @@ impl ReplicaSetMember {
         (held, offset): (&KeyState, u64),
         ctx: &mut MemberContext,
     ) {
-        let (Some(regions), Some(read)) = (&ctx.policy.regions, self.pending_read(op)) else { return };
+        let Some(read) = self.regional.pending_reads.get_mut(op) else { return };
         if read.answered.contains(&from) {
             return;
         }
         match read.level {
             ReadConsistency::Session if !held.history().includes(&read.request.context) => {
                 read.answered.push(from);
-                self.ask_next(op, regions, ctx);
+                self.ask_next(op, ctx);
             }
             ReadConsistency::Prefix | ReadConsistency::Eventual | ReadConsistency::Session => {
                 self.finish_read(op, held.clone(), ctx);
@@ -124,16 +113,14 @@ impl ReplicaSetMember {
     }
 
     fn finish_read(&mut self, op: OperationId, found: KeyState, ctx: &mut MemberContext) {
-        if let Some(regional) = &mut self.regional {
-            regional.pending_reads.remove(op);
-        }
+        self.regional.pending_reads.remove(op);
         ctx.reply(op, OperationOutcome::Found(found));
     }
 
     /// Answers if enough members have, and if every region has the result where the level demands it.
     fn answer_if_ready(&mut self, op: OperationId, ctx: &mut MemberContext) {
-        let global_offset = self.regional.as_ref().map_or(0, |regional| regional.global_offset);
-        let Some(read) = self.pending_read(op) else { return };
+        let global_offset = self.regional.global_offset;
+        let Some(read) = self.regional.pending_reads.get_mut(op) else { return };
         let Some((offset, held)) = &read.best else { return };
         let is_everywhere = read.level != ReadConsistency::Strong || *offset <= global_offset;
         if is_everywhere && read.answered.len() >= read.required {
@@ -144,21 +131,17 @@ impl ReplicaSetMember {
 
     /// Answers the reads that waited until every region has more of the log.
     pub(super) fn answer_ready_reads(&mut self, ctx: &mut MemberContext) {
-        let Some(regional) = &self.regional else { return };
-        let waiting: Vec<OperationId> = regional.pending_reads.iter().map(|(op, _)| op).collect();
-        for op in waiting {
+        for op in self.regional.pending_reads.ids(|_| true) {
             self.answer_if_ready(op, ctx);
         }
     }
 
     /// Too few members have answered: asks all others of the region.
     pub(in super::super) fn retry_read(&mut self, op: OperationId, ctx: &mut MemberContext) {
-        let Some(regions) = &ctx.policy.regions else { return };
         let mut candidates = self.available_members(ctx);
-        let Some(regional) = &mut self.regional else { return };
-        let Some(read) = regional.pending_reads.get_mut(op) else {
+        let Some(read) = self.regional.pending_reads.get_mut(op) else {
             // No majority has confirmed this strong read, and its client has given up.
-            regional.unconfirmed_reads.remove(op);
+            self.regional.unconfirmed_reads.remove(op);
             return;
         };
         read.attempt += 1;
@@ -170,7 +153,7 @@ impl ReplicaSetMember {
         let count = candidates.len();
         read.candidates = candidates;
         for _ in 0..count {
-            self.ask_next(op, regions, ctx);
+            self.ask_next(op, ctx);
         }
         ctx.set_timer(MemberTimer::RetryRead(op), RETRY_AFTER);
     }
@@ -181,32 +164,23 @@ impl ReplicaSetMember {
         for to in self.others(ctx.me) {
             ctx.send_to_region(to, RegionMessage::ConfirmLeader { op, term });
         }
-        let Some(regional) = &mut self.regional else { return };
         let (held, offset) = (ctx.store.held(request.key).clone(), self.log.end());
-        let is_committed = offset <= regional.committed;
+        let is_committed = offset <= self.regional.committed;
         let read = StrongRead { request: Arc::clone(request), held, offset, confirmed_by: Vec::new() };
-        regional.unconfirmed_reads.insert(op, read);
+        self.regional.unconfirmed_reads.insert(op, read);
         if !is_committed {
             // No client waits for writes of other regions, so the leader has not asked for acknowledgements
             // of them.
             self.request_acks(ctx);
         }
         self.answer_confirmed_reads(ctx);
-        if self.regional.as_ref().is_some_and(|regional| regional.unconfirmed_reads.contains(op)) {
+        if self.regional.unconfirmed_reads.contains(op) {
             ctx.set_timer(MemberTimer::RetryRead(op), ctx.inputs.settings.timeout);
         }
     }
 
-    pub(super) fn on_leader_confirmed(
-        &mut self,
-        from: NodeId,
-        op: OperationId,
-        term: u64,
-        ctx: &mut MemberContext,
-    ) {
-        let leads = self.is_primary() && self.term == term;
-        let Some(regional) = self.regional.as_mut().filter(|_| leads) else { return };
-        let Some(read) = regional.unconfirmed_reads.get_mut(op) else { return };
+    pub(super) fn on_leader_confirmed(&mut self, from: NodeId, op: OperationId, ctx: &mut MemberContext) {
+        let Some(read) = self.regional.unconfirmed_reads.get_mut(op) else { return };
         if !read.confirmed_by.contains(&from) {
             read.confirmed_by.push(from);
             self.answer_confirmed_reads(ctx);
@@ -216,14 +190,10 @@ impl ReplicaSetMember {
     /// Answers the strong reads that a majority has confirmed, if it also has their data.
     pub(super) fn answer_confirmed_reads(&mut self, ctx: &mut MemberContext) {
         let needed = majority(self.group.len()) - 1;
-        let Some(regional) = &mut self.regional else { return };
-        let committed = regional.committed;
-        let is_done = |(op, read): (OperationId, &StrongRead)| {
-            (read.confirmed_by.len() >= needed && read.offset <= committed).then_some(op)
-        };
-        let done: Vec<OperationId> = regional.unconfirmed_reads.iter().filter_map(is_done).collect();
-        for op in done {
-            if let Some(StrongRead { request, held, .. }) = regional.unconfirmed_reads.remove(op) {
+        let committed = self.regional.committed;
+        let is_done = |read: &StrongRead| read.confirmed_by.len() >= needed && read.offset <= committed;
+        for op in self.regional.unconfirmed_reads.ids(is_done) {
+            if let Some(StrongRead { request, held, .. }) = self.regional.unconfirmed_reads.remove(op) {
                 reply(&request, OperationOutcome::Found(held), ctx);
             }
         }

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use crate::{
-    action::{ReadConsistency, majority},
+    action::ReadConsistency,
     base::{NodeId, OperationTable, SimDuration},
     data::Version,
     protocol::in_order::replace_all,
@@ -36,28 +36,24 @@ enum EmptyBatch {
 impl ReplicaSetMember {
     /// The member has become the leader of its region, and connects to the other regions.
     pub(in super::super) fn start_leading_region(&mut self, ctx: &mut MemberContext) {
-        let Some(regional) = &mut self.regional else { return };
-        regional.reset_connections();
-        regional.committed = 0;
-        regional.unreplicated.clear();
-        for region in 0..ctx.policy.groups.len() {
+        self.regional.reset_connections();
+        self.regional.committed = 0;
+        self.regional.unreplicated.clear();
+        for region in 0..self.regional.upstreams.len() {
             self.connect_region(region, ctx);
         }
     }
 
     pub(in super::super) fn stop_leading_region(&mut self) {
-        if let Some(regional) = &mut self.regional {
-            regional.reset_connections();
-            regional.unconfirmed_reads = OperationTable::default();
-        }
+        self.regional.reset_connections();
+        self.regional.unconfirmed_reads = OperationTable::default();
     }
 
     /// The periodic run of a region's leader: pings and acknowledges, and replaces silent connections.
     pub(in super::super) fn regions_cron(&mut self, ctx: &mut MemberContext) {
         self.advance_commit(ctx);
-        let Some(regional) = &mut self.regional else { return };
         let (now, round) = (ctx.now(), self.cron_count);
-        for downstream in &mut regional.downstreams {
+        for downstream in &mut self.regional.downstreams {
             let Some(DownstreamRegion { node, session, announced, .. }) = *downstream else { continue };
             if ctx.is_believed_up(node) {
                 ctx.send_to_region(node, RegionMessage::Ping { session, offset: announced, round });
@@ -67,7 +63,7 @@ impl ReplicaSetMember {
         }
         let timeout = SimDuration(ctx.policy.ack_every.0 * MAX_SILENT_PERIODS);
         let mut lost = Vec::new();
-        for (region, upstream) in regional.upstreams.iter_mut().enumerate() {
+        for (region, upstream) in self.regional.upstreams.iter_mut().enumerate() {
             let members = &ctx.policy.groups[region].members;
             let is_alive = members.get(upstream.contact).is_some_and(|node| ctx.is_believed_up(*node))
                 && now.since(upstream.last_heard) <= timeout;
@@ -88,11 +84,10 @@ impl ReplicaSetMember {
     /// Asks the presumed leader of `region` for the writes that this region lacks.
     fn connect_region(&mut self, region: usize, ctx: &mut MemberContext) {
         let have = self.position_in(region, ctx);
-        let (Some(regional), Some(regions)) = (&mut self.regional, &ctx.policy.regions) else { return };
-        if !regions.feeds(region, regional.home) {
+        if !ctx.policy.regions.as_ref().is_some_and(|regions| regions.feeds(region, self.regional.home)) {
             return;
         }
-        let (members, upstream) = (&ctx.policy.groups[region].members, &mut regional.upstreams[region]);
+        let (members, upstream) = (&ctx.policy.groups[region].members, &mut self.regional.upstreams[region]);
         let is_up = |i: &usize| ctx.is_believed_up(members[(upstream.contact + i) % members.len()]);
         let Some(next) = (0..members.len()).find(is_up) else {
             upstream.link = UpstreamConnection::Down;
@@ -110,7 +105,7 @@ impl ReplicaSetMember {
     /// log.
     fn position_in(&self, region: usize, ctx: &MemberContext) -> Option<LogPosition> {
         if ctx.one_log().is_none() {
-            return self.regional.as_ref()?.upstreams[region].position;
+            return self.regional.upstreams[region].position;
         }
         let offset = self.log.end();
         Some(LogPosition { offset, write: self.log.entry_at(offset)? })
@@ -126,15 +121,15 @@ impl ReplicaSetMember {
         if let MemberRole::Replica { of: leader } = self.role {
             return ctx.send_to_region(from, RegionMessage::NotLeader { session, leader });
         }
-        let (Some(region), Some(regional)) = (ctx.region_of(from), &mut self.regional) else { return };
+        let region = ctx.policy.group_index(from);
         let known = have.filter(|have| self.log.entry_at(have.offset) == Some(have.write));
         if let Some(have) = known {
             // A write that has left the region was on a majority of it.
-            regional.committed = regional.committed.max(have.offset);
+            self.regional.committed = self.regional.committed.max(have.offset);
         }
-        let committed = regional.committed;
+        let committed = self.regional.committed;
         let scanned = known.map_or(committed, |have| have.offset);
-        regional.downstreams[region] =
+        self.regional.downstreams[region] =
             Some(DownstreamRegion { node: from, session, scanned, announced: scanned });
         if known.is_some() {
             // The other leader waits for an answer even if there are no new writes.
@@ -161,9 +156,8 @@ impl ReplicaSetMember {
 
     /// Sends `region` the writes that it lacks and a majority of this region has.
     fn send_writes(&mut self, region: usize, empty: EmptyBatch, ctx: &mut MemberContext) {
-        let Some(regional) = &mut self.regional else { return };
-        let (home, committed) = (regional.home, regional.committed);
-        let Some(downstream) = &mut regional.downstreams[region] else { return };
+        let (home, committed) = (self.regional.home, self.regional.committed);
+        let Some(downstream) = &mut self.regional.downstreams[region] else { return };
         if committed <= downstream.scanned && empty == EmptyBatch::Skip {
             return;
         }
@@ -185,17 +179,12 @@ impl ReplicaSetMember {
     /// Updates how much of the log a majority of the region has. Sends the new part to other regions, and
     /// answers the operations that waited for it.
     pub(in super::super) fn advance_commit(&mut self, ctx: &mut MemberContext) {
-        if !self.is_primary() {
+        if !self.is_primary() || ctx.policy.regions.is_none() {
             return;
         }
-        let Some(regional) = &mut self.regional else { return };
-        let mut acked: Vec<u64> = self.followers.iter().map(|follower| follower.acked).collect();
-        acked.sort_unstable_by(|a, b| b.cmp(a));
-        // The leader has the whole log. With it the first `others` followers make a majority.
-        let others = majority(self.group.len()) - 1;
-        let reached = if others == 0 { u64::MAX } else { acked.get(others - 1).copied().unwrap_or(0) };
-        regional.committed = regional.committed.max(reached.min(self.log.end()));
-        for region in 0..ctx.policy.groups.len() {
+        let reached = self.majority_offset(|_| true).unwrap_or(0);
+        self.regional.committed = self.regional.committed.max(reached.min(self.log.end()));
+        for region in 0..self.regional.upstreams.len() {
             self.send_writes(region, EmptyBatch::Skip, ctx);
         }
         self.acknowledge_regions(None, ctx);
@@ -206,12 +195,11 @@ impl ReplicaSetMember {
     /// Tells other regions how far a majority of this one has their writes. Without a `round`, only if that
     /// is new and a write may wait for it.
     fn acknowledge_regions(&mut self, round: Option<u64>, ctx: &mut MemberContext) {
-        let Some(regional) = &mut self.regional else { return };
         let has_one_log = ctx.one_log().is_some();
-        for (region, upstream) in regional.upstreams.iter_mut().enumerate() {
+        for (region, upstream) in self.regional.upstreams.iter_mut().enumerate() {
             let UpstreamConnection::Up { session } = upstream.link else { continue };
             let position = upstream.position.map_or(0, |position| position.offset);
-            let offset = if has_one_log { regional.committed } else { position };
+            let offset = if has_one_log { self.regional.committed } else { position };
             let is_news = has_one_log && offset > upstream.acknowledged;
             if round.is_some() || is_news {
                 upstream.acknowledged = offset;
@@ -229,10 +217,10 @@ impl ReplicaSetMember {
         offset: u64,
         ctx: &mut MemberContext,
     ) {
-        let (Some(region), Some(regional)) = (ctx.region_of(from), &mut self.regional) else { return };
-        let downstream = regional.downstreams[region].as_ref();
+        let region = ctx.policy.group_index(from);
+        let downstream = self.regional.downstreams[region].as_ref();
         if downstream.is_some_and(|known| known.node == from && known.session == session) {
-            let reached = &mut regional.region_offsets[region];
+            let reached = &mut self.regional.region_offsets[region];
             *reached = offset.max(*reached);
             self.announce_global_offset(ctx);
         }
@@ -241,20 +229,17 @@ impl ReplicaSetMember {
     /// The leader of the write region updates how much of the log every region has. If reads depend on it, it
     /// tells the others.
     fn announce_global_offset(&mut self, ctx: &mut MemberContext) {
-        let (Some(regional), Some(log)) = (&mut self.regional, ctx.one_log()) else { return };
-        if log.write_region != regional.home {
-            return;
-        }
-        let offsets = regional.region_offsets.iter().enumerate();
+        let Some(log) = ctx.one_log().filter(|log| log.write_region == self.regional.home) else { return };
+        let offsets = self.regional.region_offsets.iter().enumerate();
         let others = offsets.filter(|(region, _)| *region != log.write_region).map(|(_, reached)| *reached);
-        let offset = others.min().unwrap_or(u64::MAX).min(regional.committed);
-        regional.unreplicated.retain(|(end, _)| *end > offset);
-        if offset <= regional.global_offset {
+        let offset = others.min().unwrap_or(u64::MAX).min(self.regional.committed);
+        self.regional.unreplicated.retain(|(end, _)| *end > offset);
+        if offset <= self.regional.global_offset {
             return;
         }
-        regional.global_offset = offset;
+        self.regional.global_offset = offset;
         if log.level == ReadConsistency::Strong {
-            let leaders = regional.downstreams.iter().flatten().map(|downstream| downstream.node);
+            let leaders = self.regional.downstreams.iter().flatten().map(|downstream| downstream.node);
             for to in leaders.chain(self.followers.iter().map(|follower| follower.node)) {
                 ctx.send_to_region(to, RegionMessage::GlobalOffset { offset });
             }
@@ -265,13 +250,11 @@ impl ReplicaSetMember {
 
     /// Every region has the log up to `offset`.
     pub(super) fn on_global_offset(&mut self, offset: u64, ctx: &mut MemberContext) {
-        let is_primary = self.is_primary();
-        let Some(regional) = &mut self.regional else { return };
-        if offset <= regional.global_offset {
+        if offset <= self.regional.global_offset {
             return;
         }
-        regional.global_offset = offset;
-        for follower in self.followers.iter().filter(|_| is_primary) {
+        self.regional.global_offset = offset;
+        for follower in self.followers.iter().filter(|_| self.is_primary()) {
             ctx.send_to_region(follower.node, RegionMessage::GlobalOffset { offset });
         }
         self.answer_ready_reads(ctx);
@@ -286,8 +269,8 @@ impl ReplicaSetMember {
         leader: Option<NodeId>,
         ctx: &mut MemberContext,
     ) {
-        let (Some(region), Some(regional)) = (ctx.region_of(from), &mut self.regional) else { return };
-        let (members, upstream) = (&ctx.policy.groups[region].members, &mut regional.upstreams[region]);
+        let region = ctx.policy.group_index(from);
+        let (members, upstream) = (&ctx.policy.groups[region].members, &mut self.regional.upstreams[region]);
         if upstream.link == (UpstreamConnection::Connecting { session }) {
             upstream.link = UpstreamConnection::Down;
             let known = leader.and_then(|leader| members.iter().position(|member| *member == leader));
@@ -303,10 +286,9 @@ impl ReplicaSetMember {
         offset: u64,
         ctx: &mut MemberContext,
     ) {
-        let Some(region) = ctx.region_of(from) else { return };
+        let region = ctx.policy.group_index(from);
         let position = self.position_in(region, ctx);
-        let Some(regional) = &mut self.regional else { return };
-        let upstream = &mut regional.upstreams[region];
+        let upstream = &mut self.regional.upstreams[region];
         if upstream.link != (UpstreamConnection::Up { session }) {
             return;
         }
@@ -326,11 +308,10 @@ impl ReplicaSetMember {
         writes: &[Arc<Version>],
         ctx: &mut MemberContext,
     ) {
-        let Some(region) = ctx.region_of(from) else { return };
+        let region = ctx.policy.group_index(from);
         let have = self.position_in(region, ctx).map_or(0, |position| position.offset);
         let is_primary = self.is_primary();
-        let Some(regional) = &mut self.regional else { return };
-        let upstream = &mut regional.upstreams[region];
+        let upstream = &mut self.regional.upstreams[region];
         if !is_primary || !upstream.link.has_session(session) {
             return;
         }
