@@ -46,9 +46,9 @@ mod write;
 
 pub use link::{ConnectionId, MemberTimer};
 pub use log::ENTRY_BYTES;
-pub use message::{DataSetInfo, ElectionKind, MemberReport, ReplicaSetMessage};
+pub use message::{DataSetInfo, ElectionKind, MemberReport, ReplicaSetMessage, ResyncAnswer};
 pub use psync::{EpochHistory, LeaderEpoch, ReplicationId, ReplicationIdPair};
-pub use regions::{LogPosition, RegionMessage};
+pub use regions::{LogPosition, RegionMessage, WriteBatch};
 pub use replica::ReplicaSetMember;
 pub use replication_event::{
     ConnectionState, DiscardReason, MemberRole, PromotionCause, ReplicationEvent, Resync,

@@ -14,7 +14,7 @@ use crate::{
     protocol::{
         OperationOutcome, ProtocolMessage, ReplicaOutput, Timer,
         leaderless::LeaderlessMessage as Said,
-        primary::{MemberTimer, ReplicaSetMessage as Stream},
+        primary::{MemberTimer, ReplicaSetMessage as Stream, Resync, ResyncAnswer},
     },
 };
 
@@ -122,10 +122,12 @@ impl Simulation {
                     (InjectedBug::AcknowledgesAhead, &Stream::Ack { session, round, .. }) => {
                         Stream::Ack { session, round, offset: u64::MAX }
                     }
-                    (InjectedBug::KeepsOldData, Stream::Full { session, data, offset, .. }) => {
+                    (InjectedBug::KeepsOldData, Stream::Resync { session, answer })
+                        if answer.how == Resync::Full =>
+                    {
                         let held = self.key_ids().flat_map(|key| self.held(to, key).versions().to_vec());
-                        let (session, data, offset) = (*session, data.clone(), *offset);
-                        Stream::Full { session, data, offset, contents: held.collect() }
+                        let answer = ResyncAnswer { versions: held.collect(), ..answer.clone() };
+                        Stream::Resync { session: *session, answer }
                     }
                     _ => return false,
                 };

@@ -10,7 +10,7 @@ use crate::{
 
 use super::{
     DataSetInfo, DiscardReason, MemberTimer, ReplicaSetMember, ReplicationEvent, ReplicationIdPair,
-    log::LogEntry, member_context::MemberContext, replica::DiskSnapshot,
+    ResyncAnswer, log::LogEntry, member_context::MemberContext, replica::DiskSnapshot,
 };
 
 /// How many rolled back writes are known by name. Of older ones only the number is kept.
@@ -48,7 +48,7 @@ impl ReplicaSetMember {
         self.rolled_back.drain(..surplus);
         if !undone.is_empty() {
             self.lineage = self.lineage.up_to(offset);
-            if self.disk.as_ref().is_some_and(|disk| disk.offset > offset) {
+            if self.disk.as_ref().is_some_and(|disk| disk.data.offset > offset) {
                 self.disk = Some(self.snapshot(ctx));
             }
         }
@@ -63,18 +63,13 @@ impl ReplicaSetMember {
         self.lineage = data.lineage.clone();
     }
 
-    /// Replaces all data by that of the primary at `offset`.
-    pub(super) fn install_snapshot(
-        &mut self,
-        data: &DataSetInfo,
-        offset: u64,
-        contents: &[Arc<Version>],
-        ctx: &mut MemberContext,
-    ) {
-        let common = self.lineage.common_offset(self.log.end(), &data.lineage, offset);
+    /// Replaces all data by that of the primary.
+    pub(super) fn install_snapshot(&mut self, answer: &ResyncAnswer, ctx: &mut MemberContext) {
+        let data = &answer.data;
+        let common = self.lineage.common_offset(self.log.end(), &data.lineage, data.offset);
         self.discard_after(common, DiscardReason::Resynced, ctx);
-        replace_all(contents, DiscardReason::Resynced, ctx);
-        self.log.reset_to(offset);
+        replace_all(&answer.versions, DiscardReason::Resynced, ctx);
+        self.log.reset_to(data.offset);
         self.commit_point = None;
         self.identity = ReplicationIdPair::new(data.identity.replid);
         self.lineage = data.lineage.clone();
@@ -85,8 +80,7 @@ impl ReplicaSetMember {
     }
 
     pub(super) fn snapshot(&self, ctx: &MemberContext) -> DiskSnapshot {
-        let (lineage, identity) = (self.lineage.clone(), self.identity);
-        DiskSnapshot { offset: self.log.end(), contents: ctx.store.versions(), lineage, identity }
+        DiskSnapshot { data: self.data_set(), contents: ctx.store.versions() }
     }
 
     /// Writes a snapshot to disk if there are new writes.
@@ -94,7 +88,7 @@ impl ReplicaSetMember {
         let Durability::Snapshot { every } = ctx.policy.durability else { return };
         ctx.set_timer(MemberTimer::Snapshot, every);
         let offset = self.log.end();
-        if self.disk.as_ref().is_none_or(|disk| disk.offset != offset) {
+        if self.disk.as_ref().is_none_or(|disk| disk.data.offset != offset) {
             self.disk = Some(self.snapshot(ctx));
             ctx.emit(ReplicationEvent::Saved { offset });
         }
@@ -103,11 +97,11 @@ impl ReplicaSetMember {
     /// After a crash: returns to the last snapshot. With a journal nothing is lost.
     pub(super) fn restore_from_disk(&mut self, ctx: &mut MemberContext) {
         let Some(saved) = self.disk.clone() else { return };
-        self.discard_after(saved.offset, DiscardReason::Crashed, ctx);
+        self.discard_after(saved.data.offset, DiscardReason::Crashed, ctx);
         replace_all(&saved.contents, DiscardReason::Crashed, ctx);
-        self.log.reset_to(saved.offset);
-        self.lineage = saved.lineage.clone();
-        self.identity = saved.identity;
+        self.log.reset_to(saved.data.offset);
+        self.lineage = saved.data.lineage.clone();
+        self.identity = saved.data.identity;
         self.disk = Some(saved);
     }
 }

@@ -6,6 +6,13 @@ use crate::base::{NodeId, OperationId, SimTime};
 /// The number of a connection, unique for the replica that opens it.
 pub type ConnectionId = u64;
 
+/// A connection, and the member at its other end.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct PeerLink {
+    pub(super) node: NodeId,
+    pub(super) session: ConnectionId,
+}
+
 /// The primary's end: a replica that follows it.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Follower {
@@ -19,12 +26,10 @@ pub(super) struct Follower {
     pub(super) last_heard: SimTime,
 }
 
-/// The primary's end while it copies all data for a replica.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct RunningResync {
-    pub(super) node: NodeId,
-    pub(super) session: ConnectionId,
-    pub(super) since: SimTime,
+impl Follower {
+    pub(super) fn link(&self) -> PeerLink {
+        PeerLink { node: self.node, session: self.session }
+    }
 }
 
 /// The replica's end.

@@ -3,7 +3,7 @@
 //! ```text
 //! replica                      primary
 //!    │ ── Psync ────────────────► │   I have data set X up to offset o
-//!    │ ◄─── Continue or Full ──── │   continue there, or replace your data
+//!    │ ◄─────────────── Resync ── │   continue there, or replace your data
 //!    │ ◄────────── Data, Data … ─ │   each write as it happens
 //!    │ ◄───────────────── Ping ── │   every second
 //!    │ ── Ack ──────────────────► │   every second, and at once after GetAck
@@ -11,7 +11,7 @@
 //!
 //! A session is one connection. A member answers a message of an unknown session by `Reset`, as TCP does.
 
-use std::sync::Arc;
+use std::{slice, sync::Arc};
 
 use crate::{
     base::{NodeId, OperationId},
@@ -19,7 +19,7 @@ use crate::{
     protocol::{ClientRequest, Liveness, MessageHeader, MessageInfo, MessageKind, OperationOutcome},
 };
 
-use super::{ConnectionId, EpochHistory, MemberRole, RegionMessage, ReplicationIdPair};
+use super::{ConnectionId, EpochHistory, MemberRole, RegionMessage, ReplicationIdPair, Resync};
 
 /// A description of a member's data set.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -27,18 +27,28 @@ pub struct DataSetInfo {
     pub identity: ReplicationIdPair,
     pub lineage: EpochHistory,
     pub term: u64,
+    /// The end of its log.
+    pub offset: u64,
+}
+
+/// A primary's answer to `Psync`.
+#[derive(Debug, Clone)]
+pub struct ResyncAnswer {
+    pub how: Resync,
+    /// The primary's data set, which the replica holds afterwards.
+    pub data: DataSetInfo,
+    /// The writes that the replica missed; in a full resync, all data.
+    pub versions: Arc<[Arc<Version>]>,
 }
 
 #[derive(Debug, Clone)]
 pub enum ReplicaSetMessage {
-    /// A replica asks for all writes after `offset`.
-    Psync { session: ConnectionId, data: DataSetInfo, offset: u64 },
-    /// Continue at `from`: these are the writes that you missed.
-    Continue { session: ConnectionId, data: DataSetInfo, from: u64, writes: Arc<[Arc<Version>]> },
-    /// Replace your data by `contents`, the state at `offset`.
-    Full { session: ConnectionId, data: DataSetInfo, offset: u64, contents: Arc<[Arc<Version>]> },
-    /// The writes that follow `start`.
-    Data { session: ConnectionId, term: u64, start: u64, writes: Arc<[Arc<Version>]> },
+    /// A replica that holds `data` asks for all later writes.
+    Psync { session: ConnectionId, data: DataSetInfo },
+    /// The primary brings the replica up to date.
+    Resync { session: ConnectionId, answer: ResyncAnswer },
+    /// The write that follows `start`.
+    Data { session: ConnectionId, term: u64, start: u64, version: Arc<Version> },
     /// A replica has the stream up to `offset`. `round`: `None` in answer to `GetAck`, otherwise the periodic
     /// run.
     Ack { session: ConnectionId, offset: u64, round: Option<u64> },
@@ -104,8 +114,10 @@ impl MessageInfo for ReplicaSetMessage {
         use MessageKind as Kind;
         let (channel, kind, own_cause) = match self {
             Self::Psync { session, .. } => (1, Kind::Psync, Some(*session)),
-            Self::Continue { session, .. } => (1, Kind::PartialResync, Some(*session)),
-            Self::Full { session, .. } => (1, Kind::FullResync, Some(*session)),
+            Self::Resync { session, answer } => match answer.how {
+                Resync::Partial { .. } => (1, Kind::PartialResync, Some(*session)),
+                Resync::Full => (1, Kind::FullResync, Some(*session)),
+            },
             Self::Data { .. } => (1, Kind::Stream, None),
             Self::Ack { round, .. } => (1, Kind::StreamAck, *round),
             Self::GetAck { .. } => (1, Kind::GetAck, None),
@@ -155,8 +167,8 @@ impl ReplicaSetMessage {
     /// The versions that the receiver would store, oldest first.
     pub(super) fn versions(&self) -> &[Arc<Version>] {
         match self {
-            Self::Continue { writes, .. } | Self::Data { writes, .. } => writes,
-            Self::Full { contents, .. } => contents,
+            Self::Resync { answer, .. } => &answer.versions,
+            Self::Data { version, .. } => slice::from_ref(version),
             Self::Region(message) => message.versions(),
             _ => &[],
         }

@@ -49,7 +49,7 @@ pub(crate) fn brings_new_data(
     let Some(member) = run.member(to) else { return false };
     let is_connected = match message {
         Message::Forward(request) => return !request.is_read(),
-        Message::Continue { session, .. } | Message::Full { session, .. } | Message::Data { session, .. } => {
+        Message::Resync { session, .. } | Message::Data { session, .. } => {
             member.upstream.has_session(*session)
         }
         Message::Region(message) => {
@@ -78,7 +78,7 @@ impl Simulation {
             behind: primary.and_then(|primary| self.behind(node, primary)),
             lag: follower.map(|follower| self.position().at.since(follower.last_heard)),
             rolled_back: (member.rolled_back_count, member.rolled_back.clone()),
-            saved: member.disk.as_ref().map(|disk| disk.offset),
+            saved: member.disk.as_ref().map(|disk| disk.data.offset),
             region: self.region_view(node),
         })
     }

@@ -26,9 +26,10 @@ use crate::{
 };
 
 use super::{
-    MemberRole, ReplicaSetMember, ReplicaSetMessage, log::ENTRY_BYTES, member_context::MemberContext,
+    MemberRole, ReplicaSetMember, ReplicaSetMessage, link::PeerLink, log::ENTRY_BYTES,
+    member_context::MemberContext,
 };
-pub use message::{LogPosition, RegionMessage};
+pub use message::{LogPosition, RegionMessage, WriteBatch};
 
 impl ReplicaSetMember {
     /// Brings a request to the leader that accepts writes for this region: its own, or that of the write
@@ -57,14 +58,13 @@ impl ReplicaSetMember {
         message: &RegionMessage,
         ctx: &mut MemberContext,
     ) {
+        let link = |&session| PeerLink { node: from, session };
         match message {
-            RegionMessage::Resync { session, have } => self.on_region_resync(from, *session, *have, ctx),
-            RegionMessage::NotLeader { session, leader } => self.on_not_leader(from, *session, *leader, ctx),
-            RegionMessage::Writes { session, start, end, writes } => {
-                self.on_region_writes(from, *session, (*start, *end), writes, ctx);
-            }
-            RegionMessage::Ack { session, offset, .. } => self.on_region_ack(from, *session, *offset, ctx),
-            RegionMessage::Ping { session, offset, .. } => self.on_region_ping(from, *session, *offset, ctx),
+            RegionMessage::Resync { session, have } => self.on_resync(link(session), *have, ctx),
+            RegionMessage::NotLeader { session, leader } => self.on_not_leader(link(session), *leader, ctx),
+            RegionMessage::Writes { session, batch } => self.on_region_writes(link(session), batch, ctx),
+            RegionMessage::Ack { session, offset, .. } => self.on_region_ack(link(session), *offset, ctx),
+            RegionMessage::Ping { session, offset, .. } => self.on_region_ping(link(session), *offset, ctx),
             RegionMessage::GlobalOffset { offset } => self.on_global_offset(*offset, ctx),
             RegionMessage::Read { op, key, .. } => {
                 let everywhere = self.regional.global_offset;

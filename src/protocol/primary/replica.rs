@@ -10,9 +10,10 @@ use crate::{
 };
 
 use super::{
-    ConnectionId, ElectionKind, EpochHistory, LeaderEpoch, MemberReport, MemberRole, MemberTimer,
-    PromotionCause, ReplicaSetMessage as Message, ReplicationEvent, ReplicationId, ReplicationIdPair,
-    link::{Follower, RunningResync, UpstreamConnection},
+    ConnectionId, DataSetInfo, ElectionKind, EpochHistory, LeaderEpoch, MemberReport, MemberRole,
+    MemberTimer, PromotionCause, ReplicaSetMessage as Message, ReplicationEvent, ReplicationId,
+    ReplicationIdPair,
+    link::{Follower, PeerLink, UpstreamConnection},
     log::ReplicationLog,
     member_context::MemberContext,
     monitor::Monitor,
@@ -53,8 +54,9 @@ pub struct ReplicaSetMember {
     pub(super) followers: Vec<Follower>,
     pub(super) upstream: UpstreamConnection,
     /// Replicas that need all data, with their connections.
-    pub(super) awaiting_full_resync: Vec<(NodeId, ConnectionId)>,
-    pub(super) running_resyncs: Vec<RunningResync>,
+    pub(super) awaiting_full_resync: Vec<PeerLink>,
+    /// Replicas for which it copies all data, and since when.
+    pub(super) running_resyncs: Vec<(PeerLink, SimTime)>,
     pub(super) handover: Option<Box<Handover>>,
     /// By index in the group: when its last message came.
     pub(super) last_heard: Vec<SimTime>,
@@ -63,10 +65,8 @@ pub struct ReplicaSetMember {
 /// The last snapshot of a member without a journal. It is always a prefix of the member's log.
 #[derive(Debug, Clone)]
 pub(super) struct DiskSnapshot {
-    pub(super) offset: u64,
+    pub(super) data: DataSetInfo,
     pub(super) contents: Arc<[Arc<Version>]>,
-    pub(super) lineage: EpochHistory,
-    pub(super) identity: ReplicationIdPair,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -220,23 +220,21 @@ impl ReplicaSetMember {
         if let Some(index) = self.group.iter().position(|node| *node == from) {
             self.last_heard[index] = ctx.now();
         }
+        let link = |&session| PeerLink { node: from, session };
         match message {
-            Message::Psync { session, data, offset } => self.on_psync(from, *session, data, *offset, ctx),
-            Message::Continue { session, data, from: offset, writes } => {
-                self.on_continue(from, *session, data, (*offset, writes), ctx);
+            Message::Psync { session, data } => self.on_psync(link(session), data, ctx),
+            Message::Resync { session, answer } => self.on_resync_answer(link(session), answer, ctx),
+            Message::Data { session, term, start, version } => {
+                if self.accepts(link(session), *term, ctx) {
+                    self.on_data(*start, version, ctx);
+                }
             }
-            Message::Full { session, data, offset, contents } => {
-                self.on_full_resync(from, *session, data, (*offset, contents), ctx);
-            }
-            Message::Data { session, term, start, writes } => {
-                self.on_data(from, (*session, *term), (*start, writes), ctx);
-            }
-            Message::Ack { session, offset, .. } => self.on_ack(from, *session, *offset, ctx),
+            Message::Ack { session, offset, .. } => self.on_ack(link(session), *offset, ctx),
             Message::GetAck { session } => self.on_get_ack(from, *session, ctx),
             Message::Ping { session, term, offset, commit_point, .. } => {
                 self.on_ping(from, *session, (*term, *offset, *commit_point), ctx);
             }
-            Message::Reset { session } => self.on_reset(from, *session, ctx),
+            Message::Reset { session } => self.on_reset(link(session), ctx),
             Message::NotPrimary { term, primary, .. } => self.on_not_primary(from, *term, *primary, ctx),
             Message::Forward(request) => self.on_forward(request, ctx),
             Message::Region(message) => self.on_region_message(from, message, ctx),

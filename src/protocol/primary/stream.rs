@@ -14,9 +14,8 @@ use crate::{
 
 use super::{
     ConnectionId, DataSetInfo, DiscardReason, MemberRole, MemberTimer, ReplicaSetMember,
-    ReplicaSetMessage as Message, ReplicationEvent, Resync,
-    link::{Follower, UpstreamConnection},
-    log::ENTRY_BYTES,
+    ReplicaSetMessage as Message, ReplicationEvent, Resync, ResyncAnswer,
+    link::{Follower, PeerLink, UpstreamConnection},
     member_context::MemberContext,
 };
 
@@ -94,22 +93,17 @@ impl ReplicaSetMember {
     }
 
     fn send_psync(&self, primary: NodeId, session: ConnectionId, ctx: &mut MemberContext) {
-        ctx.send(primary, Message::Psync { session, data: self.data_set(), offset: self.log.end() });
+        ctx.send(primary, Message::Psync { session, data: self.data_set() });
     }
 
     pub(super) fn data_set(&self) -> DataSetInfo {
-        DataSetInfo { identity: self.identity, lineage: self.lineage.clone(), term: self.term }
+        let lineage = self.lineage.clone();
+        DataSetInfo { identity: self.identity, lineage, term: self.term, offset: self.log.end() }
     }
 
     /// A replica asks for the writes that it lacks.
-    pub(super) fn on_psync(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        theirs: &DataSetInfo,
-        offset: u64,
-        ctx: &mut MemberContext,
-    ) {
+    pub(super) fn on_psync(&mut self, link: PeerLink, theirs: &DataSetInfo, ctx: &mut MemberContext) {
+        let PeerLink { node: from, session } = link;
         if theirs.term > self.term && self.is_primary() {
             self.on_newer_term(theirs.term, None, ctx);
         }
@@ -121,136 +115,98 @@ impl ReplicaSetMember {
         if let Some(primary) = redirect {
             return ctx.send(from, Message::NotPrimary { session, term: self.term, primary });
         }
-        self.running_resyncs.retain(|resync| resync.node != from || resync.session == session);
+        self.running_resyncs.retain(|(running, _)| running.node != from || *running == link);
         // The backlog contains the bytes after the first offset, up to the second.
         let end = self.log.end();
         let backlog = (self.log.start().max(end.saturating_sub(ctx.policy.backlog)), end);
         let resume_at = if let FailoverMode::Members { .. } = ctx.policy.failover {
             // MongoDB: back to where the logs part, and on from there, as far as the oplog reaches.
-            let common = theirs.lineage.common_offset(offset, &self.lineage, end);
+            let common = theirs.lineage.common_offset(theirs.offset, &self.lineage, end);
             (common >= backlog.0).then_some(common)
         } else {
-            let wanted = (theirs.identity.replid, offset + 1);
+            let wanted = (theirs.identity.replid, theirs.offset + 1);
             let can_resume =
                 !theirs.identity.has_unshared_offset && self.identity.can_resume(wanted, backlog);
-            can_resume.then_some(offset)
+            can_resume.then_some(theirs.offset)
         };
-        let data = self.data_set();
-        if let Some((from_offset, writes)) = resume_at.and_then(|at| Some((at, self.log.since(at)?))) {
-            ctx.send(from, Message::Continue { session, data, from: from_offset, writes });
-            return self.add_follower(from, session, from_offset, ctx);
-        }
-        self.request_full_resync(from, session, ctx);
+        let Some((start, versions)) = resume_at.and_then(|at| Some((at, self.log.since(at)?))) else {
+            return self.request_full_resync(link, ctx);
+        };
+        let answer =
+            ResyncAnswer { how: Resync::Partial { missed: end - start }, data: self.data_set(), versions };
+        ctx.send(from, Message::Resync { session, answer });
+        self.add_follower(link, start, ctx);
     }
 
-    pub(super) fn add_follower(
-        &mut self,
-        node: NodeId,
-        session: ConnectionId,
-        acked: u64,
-        ctx: &MemberContext,
-    ) {
+    pub(super) fn add_follower(&mut self, link: PeerLink, acked: u64, ctx: &MemberContext) {
+        let PeerLink { node, session } = link;
         self.followers.retain(|known| known.node != node);
         self.followers.push(Follower { node, session, acked, has_acked: false, last_heard: ctx.now() });
         self.followers.sort_by_key(|follower| follower.node);
     }
 
     /// True if the message belongs to the connection to the primary; otherwise answers it by a reset.
-    fn accepts(&mut self, from: NodeId, session: ConnectionId, term: u64, ctx: &mut MemberContext) -> bool {
-        let is_accepted = self.upstream.has_session(session) && self.follows(from) && term >= self.term;
+    pub(super) fn accepts(&mut self, link: PeerLink, term: u64, ctx: &mut MemberContext) -> bool {
+        let is_accepted = self.is_upstream(link) && term >= self.term;
         if is_accepted {
             self.term = term;
             self.note_primary_alive(ctx);
         } else {
-            ctx.send(from, Message::Reset { session });
+            ctx.send(link.node, Message::Reset { session: link.session });
         }
         is_accepted
     }
 
-    /// As [`Self::accepts`], for the answer to `Psync`. A repeated question may have two answers: ignores the
-    /// second.
-    fn accepts_resync(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        term: u64,
-        ctx: &mut MemberContext,
-    ) -> bool {
-        self.upstream != (UpstreamConnection::Up { session }) && self.accepts(from, session, term, ctx)
+    fn is_upstream(&self, link: PeerLink) -> bool {
+        self.follows(link.node) && self.upstream.has_session(link.session)
     }
 
-    pub(super) fn on_continue(
+    /// The answer to `Psync`. A repeated question may have two answers: ignores the second.
+    pub(super) fn on_resync_answer(
         &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        data: &DataSetInfo,
-        (offset, writes): (u64, &[Arc<Version>]),
+        link: PeerLink,
+        answer: &ResyncAnswer,
         ctx: &mut MemberContext,
     ) {
-        if !self.accepts_resync(from, session, data.term, ctx) {
+        let PeerLink { node: from, session } = link;
+        if self.upstream == (UpstreamConnection::Up { session }) || !self.accepts(link, answer.data.term, ctx)
+        {
             return;
         }
-        if offset > self.log.end() {
-            return self.connect(ctx);
+        if let Resync::Partial { missed } = answer.how {
+            let start = answer.data.offset - missed;
+            if start > self.log.end() {
+                return self.connect(ctx);
+            }
+            self.discard_after(start, DiscardReason::RolledBack, ctx);
+            self.adopt(&answer.data);
+            answer.versions.iter().for_each(|version| self.append(version, ctx));
+        } else {
+            self.install_snapshot(answer, ctx);
         }
-        self.discard_after(offset, DiscardReason::RolledBack, ctx);
-        self.adopt(data);
-        for version in writes {
-            self.append(version, ctx);
-        }
-        let missed = writes.len() as u64 * ENTRY_BYTES;
-        self.finish_resync(from, session, Resync::Partial { missed }, ctx);
-    }
-
-    pub(super) fn on_full_resync(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        data: &DataSetInfo,
-        (offset, contents): (u64, &[Arc<Version>]),
-        ctx: &mut MemberContext,
-    ) {
-        if self.accepts_resync(from, session, data.term, ctx) {
-            self.install_snapshot(data, offset, contents, ctx);
-            self.finish_resync(from, session, Resync::Full, ctx);
-        }
-    }
-
-    fn finish_resync(&mut self, from: NodeId, session: ConnectionId, how: Resync, ctx: &mut MemberContext) {
         self.upstream = UpstreamConnection::Up { session };
         let (replid, offset) = (self.identity.replid, self.log.end());
-        ctx.emit(ReplicationEvent::Resynced { from, how, replid, offset });
+        ctx.emit(ReplicationEvent::Resynced { from, how: answer.how, replid, offset });
         ctx.send(from, Message::Ack { session, offset, round: Some(session << 32) });
     }
 
-    /// The primary sent new writes.
-    pub(super) fn on_data(
-        &mut self,
-        from: NodeId,
-        (session, term): (ConnectionId, u64),
-        (start, writes): (u64, &[Arc<Version>]),
-        ctx: &mut MemberContext,
-    ) {
-        if !self.accepts(from, session, term, ctx) {
-            return;
-        }
-        // The answer to `Psync` was lost, or there is a hole in the stream.
+    /// The primary sent the write that follows `start`.
+    pub(super) fn on_data(&mut self, start: u64, version: &Arc<Version>, ctx: &mut MemberContext) {
         if matches!(self.upstream, UpstreamConnection::Connecting { .. }) || start > self.log.end() {
-            return self.connect(ctx);
-        }
-        let known = usize::try_from((self.log.end() - start) / ENTRY_BYTES).unwrap_or(usize::MAX);
-        for version in writes.iter().skip(known) {
+            // The answer to `Psync` was lost, or there is a hole in the stream.
+            self.connect(ctx);
+        } else if start == self.log.end() {
             self.append(version, ctx);
         }
     }
 
-    /// Sends the write that was just appended to the followers.
-    pub(super) fn stream(&mut self, version: &Arc<Version>, ctx: &mut MemberContext) {
+    /// Appends a write to the primary's log, and sends it to the followers.
+    pub(super) fn append_and_stream(&mut self, version: &Arc<Version>, ctx: &mut MemberContext) {
+        let (term, start) = (self.term, self.log.end());
+        self.append(version, ctx);
         self.drop_crashed(ctx);
-        let (term, start) = (self.term, self.log.end() - ENTRY_BYTES);
-        let writes: Arc<[Arc<Version>]> = [Arc::clone(version)].into();
         for &Follower { node, session, .. } in &self.followers {
-            ctx.send(node, Message::Data { session, term, start, writes: Arc::clone(&writes) });
+            ctx.send(node, Message::Data { session, term, start, version: Arc::clone(version) });
         }
     }
 
@@ -269,16 +225,9 @@ impl ReplicaSetMember {
         }
     }
 
-    pub(super) fn on_ack(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        offset: u64,
-        ctx: &mut MemberContext,
-    ) {
-        let known = |follower: &&mut Follower| follower.node == from && follower.session == session;
-        let Some(follower) = self.followers.iter_mut().find(known) else {
-            return ctx.send(from, Message::Reset { session });
+    pub(super) fn on_ack(&mut self, link: PeerLink, offset: u64, ctx: &mut MemberContext) {
+        let Some(follower) = self.followers.iter_mut().find(|follower| follower.link() == link) else {
+            return ctx.send(link.node, Message::Reset { session: link.session });
         };
         follower.acked = follower.acked.max(offset);
         follower.last_heard = ctx.now();
@@ -310,12 +259,11 @@ impl ReplicaSetMember {
         if is_newer && !matches!(ctx.policy.failover, FailoverMode::Monitors(_)) {
             self.follow(Some(from), term, ctx);
         }
-        let follows = self.follows(from);
-        if follows {
+        if self.follows(from) {
             self.note_primary_alive(ctx);
         }
         let Some(session) = session else { return };
-        if !follows || !self.upstream.has_session(session) {
+        if !self.is_upstream(PeerLink { node: from, session }) {
             ctx.send(from, Message::Reset { session });
         } else if self.upstream == (UpstreamConnection::Up { session }) {
             if offset > self.log.end() {
@@ -327,9 +275,9 @@ impl ReplicaSetMember {
     }
 
     /// The other end does not know this connection.
-    pub(super) fn on_reset(&mut self, from: NodeId, session: ConnectionId, ctx: &mut MemberContext) {
-        self.followers.retain(|follower| follower.node != from || follower.session != session);
-        if self.follows(from) && self.upstream.has_session(session) {
+    pub(super) fn on_reset(&mut self, link: PeerLink, ctx: &mut MemberContext) {
+        self.followers.retain(|follower| follower.link() != link);
+        if self.is_upstream(link) {
             self.connect(ctx);
         }
     }
@@ -372,8 +320,7 @@ impl ReplicaSetMember {
     /// How many replicas have acknowledged anything within `max_lag`.
     pub(super) fn good_replicas(&mut self, max_lag: SimDuration, ctx: &MemberContext) -> u16 {
         self.drop_crashed(ctx);
-        let now = ctx.now();
-        let good = |follower: &&Follower| now.since(follower.last_heard) <= max_lag;
+        let good = |follower: &&Follower| ctx.now().since(follower.last_heard) <= max_lag;
         u16::try_from(self.followers.iter().filter(good).count()).unwrap_or(u16::MAX)
     }
 }

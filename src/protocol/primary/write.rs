@@ -104,8 +104,7 @@ impl ReplicaSetMember {
         if ctx.uses_timestamps() && reject_outdated(&version, ctx) {
             return reply(request, OperationOutcome::Written(version.id), ctx);
         }
-        self.append(&version, ctx);
-        self.stream(&version, ctx);
+        self.append_and_stream(&version, ctx);
         self.track_unreplicated(ctx);
         let (offset, request) = (self.log.end(), Arc::clone(request));
         let write = ReplicatingWrite { write: version.id, offset, request };

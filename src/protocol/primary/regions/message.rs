@@ -26,14 +26,22 @@ pub struct LogPosition {
     pub write: Option<WriteId>,
 }
 
+/// The writes after offset `start`, up to `end`. Without a start: all data at `end`.
+#[derive(Debug, Clone)]
+pub struct WriteBatch {
+    pub start: Option<u64>,
+    pub end: LogPosition,
+    pub writes: Arc<[Arc<Version>]>,
+}
+
 #[derive(Debug, Clone)]
 pub enum RegionMessage {
     /// The leader of a region asks for another region's writes after `have`; `None`: for everything.
     Resync { session: ConnectionId, have: Option<LogPosition> },
     /// The sender does not lead its region. `leader` is the leader that it knows.
     NotLeader { session: ConnectionId, leader: Option<NodeId> },
-    /// The writes after offset `start`, up to `end`. Without a start: all data at `end`.
-    Writes { session: ConnectionId, start: Option<u64>, end: LogPosition, writes: Arc<[Arc<Version>]> },
+    /// The next part of the sender's log.
+    Writes { session: ConnectionId, batch: WriteBatch },
     /// A majority of the receiving region has the writes up to `offset`.
     Ack { session: ConnectionId, offset: u64, round: Option<u64> },
     /// The leader is alive, and has sent everything up to `offset`.
@@ -56,7 +64,9 @@ impl RegionMessage {
         let (channel, kind, own_cause) = match self {
             Self::Resync { session, .. } => (1, Kind::RegionResync, Some(*session)),
             Self::NotLeader { session, .. } => (1, Kind::NotPrimary, Some(*session)),
-            Self::Writes { session, end, .. } => (1, Kind::RegionWrites, Some((session << 40) ^ end.offset)),
+            Self::Writes { session, batch } => {
+                (1, Kind::RegionWrites, Some((session << 40) ^ batch.end.offset))
+            }
             Self::Ack { round, .. } => (1, Kind::RegionAck, *round),
             Self::Ping { round, .. } => (1, Kind::RegionPing, Some(*round)),
             Self::GlobalOffset { offset } => (1, Kind::GlobalOffset, Some(*offset)),
@@ -77,6 +87,6 @@ impl RegionMessage {
 
     /// The versions that the receiver would store, oldest first.
     pub(in super::super) fn versions(&self) -> &[Arc<Version>] {
-        if let Self::Writes { writes, .. } = self { writes } else { &[] }
+        if let Self::Writes { batch, .. } = self { &batch.writes } else { &[] }
     }
 }

@@ -14,14 +14,13 @@ use crate::{
 };
 
 use super::super::{
-    ConnectionId, DiscardReason, EpochHistory, LeaderEpoch, MemberRole, ReplicaSetMember, ReplicationEvent,
-    Resync,
-    link::UpstreamConnection,
+    DiscardReason, EpochHistory, LeaderEpoch, MemberRole, ReplicaSetMember, ReplicationEvent, Resync,
+    link::{PeerLink, UpstreamConnection},
     log::ENTRY_BYTES,
     member_context::MemberContext,
     regional::{DownstreamRegion, reject_outdated},
 };
-use super::{LogPosition, RegionMessage};
+use super::{LogPosition, RegionMessage, WriteBatch};
 
 /// After this many silent periods a leader looks for another leader of the region from which it takes writes.
 const MAX_SILENT_PERIODS: u64 = 3;
@@ -111,13 +110,8 @@ impl ReplicaSetMember {
         Some(LogPosition { offset, write: self.log.entry_at(offset)? })
     }
 
-    pub(super) fn on_region_resync(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        have: Option<LogPosition>,
-        ctx: &mut MemberContext,
-    ) {
+    pub(super) fn on_resync(&mut self, link: PeerLink, have: Option<LogPosition>, ctx: &mut MemberContext) {
+        let PeerLink { node: from, session } = link;
         if let MemberRole::Replica { of: leader } = self.role {
             return ctx.send_to_region(from, RegionMessage::NotLeader { session, leader });
         }
@@ -137,7 +131,8 @@ impl ReplicaSetMember {
         } else {
             let writes = self.contents_at(committed, ctx);
             let end = LogPosition { offset: committed, write: self.log.entry_at(committed).flatten() };
-            ctx.send_to_region(from, RegionMessage::Writes { session, start: None, end, writes });
+            let batch = WriteBatch { start: None, end, writes };
+            ctx.send_to_region(from, RegionMessage::Writes { session, batch });
         }
     }
 
@@ -171,9 +166,9 @@ impl ReplicaSetMember {
             return;
         }
         let end = LogPosition { offset, write: self.log.entry_at(offset).flatten() };
-        let (node, session, start) = (downstream.node, downstream.session, Some(downstream.announced));
+        let batch = WriteBatch { start: Some(downstream.announced), end, writes };
         downstream.announced = offset;
-        ctx.send_to_region(node, RegionMessage::Writes { session, start, end, writes });
+        ctx.send_to_region(downstream.node, RegionMessage::Writes { session: downstream.session, batch });
     }
 
     /// Updates how much of the log a majority of the region has. Sends the new part to other regions, and
@@ -210,16 +205,10 @@ impl ReplicaSetMember {
     }
 
     /// A majority of another region has the log up to `offset`.
-    pub(super) fn on_region_ack(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        offset: u64,
-        ctx: &mut MemberContext,
-    ) {
-        let region = ctx.policy.group_index(from);
+    pub(super) fn on_region_ack(&mut self, link: PeerLink, offset: u64, ctx: &mut MemberContext) {
+        let region = ctx.policy.group_index(link.node);
         let downstream = self.regional.downstreams[region].as_ref();
-        if downstream.is_some_and(|known| known.node == from && known.session == session) {
+        if downstream.is_some_and(|known| known.node == link.node && known.session == link.session) {
             let reached = &mut self.regional.region_offsets[region];
             *reached = offset.max(*reached);
             self.announce_global_offset(ctx);
@@ -262,16 +251,10 @@ impl ReplicaSetMember {
 
     /// `from` does not lead its region: the next attempt goes to the leader that it knows, or to the next
     /// member.
-    pub(super) fn on_not_leader(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        leader: Option<NodeId>,
-        ctx: &mut MemberContext,
-    ) {
-        let region = ctx.policy.group_index(from);
+    pub(super) fn on_not_leader(&mut self, link: PeerLink, leader: Option<NodeId>, ctx: &mut MemberContext) {
+        let region = ctx.policy.group_index(link.node);
         let (members, upstream) = (&ctx.policy.groups[region].members, &mut self.regional.upstreams[region]);
-        if upstream.link == (UpstreamConnection::Connecting { session }) {
+        if upstream.link == (UpstreamConnection::Connecting { session: link.session }) {
             upstream.link = UpstreamConnection::Down;
             let known = leader.and_then(|leader| members.iter().position(|member| *member == leader));
             upstream.contact = known.unwrap_or((upstream.contact + 1) % members.len());
@@ -279,17 +262,11 @@ impl ReplicaSetMember {
     }
 
     /// The leader of another region is alive, and has sent its log up to `offset`.
-    pub(super) fn on_region_ping(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        offset: u64,
-        ctx: &mut MemberContext,
-    ) {
-        let region = ctx.policy.group_index(from);
+    pub(super) fn on_region_ping(&mut self, link: PeerLink, offset: u64, ctx: &mut MemberContext) {
+        let region = ctx.policy.group_index(link.node);
         let position = self.position_in(region, ctx);
         let upstream = &mut self.regional.upstreams[region];
-        if upstream.link != (UpstreamConnection::Up { session }) {
+        if upstream.link != (UpstreamConnection::Up { session: link.session }) {
             return;
         }
         upstream.last_heard = ctx.now();
@@ -300,14 +277,8 @@ impl ReplicaSetMember {
     }
 
     /// Another region sent writes.
-    pub(super) fn on_region_writes(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        (start, end): (Option<u64>, LogPosition),
-        writes: &[Arc<Version>],
-        ctx: &mut MemberContext,
-    ) {
+    pub(super) fn on_region_writes(&mut self, link: PeerLink, batch: &WriteBatch, ctx: &mut MemberContext) {
+        let (PeerLink { node: from, session }, WriteBatch { start, end, writes }) = (link, batch);
         let region = ctx.policy.group_index(from);
         let have = self.position_in(region, ctx).map_or(0, |position| position.offset);
         let is_primary = self.is_primary();
@@ -323,19 +294,18 @@ impl ReplicaSetMember {
         let was_connecting = matches!(upstream.link, UpstreamConnection::Connecting { .. });
         upstream.link = UpstreamConnection::Up { session };
         if end.offset > upstream.position.map_or(0, |position| position.offset) || start.is_none() {
-            upstream.position = Some(end);
+            upstream.position = Some(*end);
         }
-        match start {
+        match *start {
             _ if ctx.one_log().is_none() => {
-                for version in writes {
+                for version in writes.iter() {
                     self.merge_foreign(version, ctx);
                 }
             }
             Some(start) => {
                 let known = usize::try_from((have - start) / ENTRY_BYTES).unwrap_or(usize::MAX);
                 for version in writes.iter().skip(known) {
-                    self.append(version, ctx);
-                    self.stream(version, ctx);
+                    self.append_and_stream(version, ctx);
                 }
                 if writes.len() > known {
                     self.request_acks(ctx);
@@ -358,8 +328,7 @@ impl ReplicaSetMember {
         let held = ctx.store.held(version.key).versions().first();
         let is_known = held.is_some_and(|held| held.id == version.id || held.context.covers(version.dot));
         if !is_known && !reject_outdated(version, ctx) {
-            self.append(version, ctx);
-            self.stream(version, ctx);
+            self.append_and_stream(version, ctx);
         }
     }
 
