@@ -82,8 +82,9 @@ impl ClientRequest {
 }
 
 /// A belief about another replica.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Liveness {
+    #[default]
     Up,
     Down,
 }

@@ -22,7 +22,7 @@ use crate::{
 };
 
 use super::{
-    ElectionKind, MemberRole, MemberTimer, PromotionCause, ReplicaSetMember, ReplicaSetMessage,
+    ElectionKind, MemberRole, MemberTimer, PromotionCause, ReplicaSetMember, ReplicaSetMessage as Message,
     ReplicationEvent, link::UpstreamConnection, member_context::MemberContext,
 };
 
@@ -73,28 +73,15 @@ impl ReplicaSetMember {
         self.election.pre_vote_round += 1;
         self.election.pre_votes = Some((self.term, vec![ctx.me]));
         self.request_votes(ElectionKind::PreVote(self.election.pre_vote_round), ctx);
-        self.finish_pre_vote(ctx);
     }
 
-    fn request_votes(&self, from: ElectionKind, ctx: &mut MemberContext) {
+    /// Asks the others. In a set of one, the own vote is enough.
+    fn request_votes(&mut self, kind: ElectionKind, ctx: &mut MemberContext) {
         let (term, last) = (self.term, self.lineage.last_entry(self.log.end()));
         for to in self.others(ctx.me) {
-            ctx.send(to, ReplicaSetMessage::RequestVote { term, last, from });
+            ctx.send(to, Message::RequestVote { term, last, from: kind });
         }
-    }
-
-    /// True if these votes make this member primary.
-    fn has_won(&self, votes: Option<&(u64, Vec<NodeId>)>) -> bool {
-        let is_majority = |(term, votes): &(u64, Vec<NodeId>)| {
-            *term == self.term && votes.len() >= majority(self.group.len())
-        };
-        !self.is_primary() && votes.is_some_and(is_majority)
-    }
-
-    fn finish_pre_vote(&mut self, ctx: &mut MemberContext) {
-        if self.has_won(self.election.pre_votes.as_ref()) {
-            self.start_election(ctx);
-        }
+        self.check_majority(kind, ctx);
     }
 
     fn start_election(&mut self, ctx: &mut MemberContext) {
@@ -108,7 +95,6 @@ impl ReplicaSetMember {
         self.upstream = UpstreamConnection::Down;
         ctx.emit(ReplicationEvent::StartedElection { term });
         self.request_votes(ElectionKind::Member, ctx);
-        self.finish_election(ctx);
     }
 
     /// A primary shuts down: lets the member with the longest log stand now, and not after the election
@@ -121,71 +107,71 @@ impl ReplicaSetMember {
         let successors = self.followers.iter().filter(|follower| is_eligible(follower.node));
         let successor = successors.max_by_key(|follower| (follower.acked, Reverse(follower.node)));
         if let Some(successor) = successor {
-            ctx.send(successor.node, ReplicaSetMessage::StepUp { term: self.term });
+            ctx.send(successor.node, Message::StepUp { term: self.term });
         }
     }
 
-    /// The primary of this term shuts down, and lets this member stand.
-    pub(super) fn step_up(&mut self, term: u64, ctx: &mut MemberContext) {
-        if term == self.term && !self.is_primary() {
-            self.start_election(ctx);
-        }
-    }
-
-    /// A candidate asks for a vote or a pre-vote.
-    pub(super) fn vote(
-        &mut self,
-        from: NodeId,
-        (term, kind): (u64, ElectionKind),
-        last: (u64, u64),
-        ctx: &mut MemberContext,
-    ) {
-        self.enter_term(term, ctx);
-        let mut is_granted = term == self.term && last >= self.lineage.last_entry(self.log.end());
-        if kind == ElectionKind::Member {
-            is_granted &= self.election.voted_term < term && !self.is_primary();
-            if is_granted {
-                self.election.voted_term = term;
-                self.election.last_heard = ctx.now();
+    /// Handles requests for votes, votes, and the handoff of a primary that shuts down.
+    pub(super) fn on_election_message(&mut self, from: NodeId, message: &Message, ctx: &mut MemberContext) {
+        match *message {
+            Message::RequestVote { term, last, from: kind } => {
+                self.enter_term(term, ctx);
+                let is_eligible = term == self.term && last >= self.lineage.last_entry(self.log.end());
+                let is_granted = is_eligible && (kind != ElectionKind::Member || self.cast_vote(ctx));
+                ctx.send(from, Message::Vote { term: self.term, is_granted, from: kind });
             }
+            Message::Vote { term, is_granted, from: kind } => {
+                self.enter_term(term, ctx);
+                if is_granted {
+                    self.count_vote(from, term, kind, ctx);
+                }
+            }
+            Message::StepUp { term } if term == self.term && !self.is_primary() => self.start_election(ctx),
+            _ => {}
         }
-        ctx.send(from, ReplicaSetMessage::Vote { term: self.term, is_granted, from: kind });
+    }
+
+    /// Spends the member's one vote of this term. Returns false if it has none to give.
+    fn cast_vote(&mut self, ctx: &MemberContext) -> bool {
+        let has_vote = self.election.voted_term < self.term && !self.is_primary();
+        if has_vote {
+            (self.election.voted_term, self.election.last_heard) = (self.term, ctx.now());
+        }
+        has_vote
     }
 
     /// Another member would elect this one, or has voted for it.
-    pub(super) fn count_vote(
-        &mut self,
-        from: NodeId,
-        term: u64,
-        kind: ElectionKind,
-        ctx: &mut MemberContext,
-    ) {
+    fn count_vote(&mut self, from: NodeId, term: u64, kind: ElectionKind, ctx: &mut MemberContext) {
         let votes = match kind {
             ElectionKind::PreVote(round) if round != self.election.pre_vote_round => return,
             ElectionKind::PreVote(_) => &mut self.election.pre_votes,
             ElectionKind::Member | ElectionKind::Monitor => &mut self.election.votes,
         };
         let Some((_, votes)) = votes.as_mut().filter(|(asked, _)| *asked == term) else { return };
-        if votes.contains(&from) {
-            return;
-        }
-        votes.push(from);
-        match kind {
-            ElectionKind::PreVote(_) => self.finish_pre_vote(ctx),
-            ElectionKind::Member | ElectionKind::Monitor => self.finish_election(ctx),
+        if !votes.contains(&from) {
+            votes.push(from);
+            self.check_majority(kind, ctx);
         }
     }
 
-    fn finish_election(&mut self, ctx: &mut MemberContext) {
-        if self.has_won(self.election.votes.as_ref()) {
-            self.election.votes = None;
-            self.become_primary(self.term, PromotionCause::Elected, ctx);
-            self.ping(ctx);
+    /// A majority of pre-votes starts an election, and a majority of votes makes this member primary.
+    fn check_majority(&mut self, kind: ElectionKind, ctx: &mut MemberContext) {
+        let is_pre_vote = matches!(kind, ElectionKind::PreVote(_));
+        let votes = if is_pre_vote { &self.election.pre_votes } else { &self.election.votes };
+        let Some((term, votes)) = votes else { return };
+        if self.is_primary() || *term != self.term || votes.len() < majority(self.group.len()) {
+            return;
         }
+        if is_pre_vote {
+            return self.start_election(ctx);
+        }
+        self.election.votes = None;
+        self.become_primary(self.term, PromotionCause::Elected, ctx);
+        self.ping(ctx);
     }
 
     /// If a later term has begun, a primary of an earlier one steps down.
-    pub(super) fn enter_term(&mut self, term: u64, ctx: &mut MemberContext) {
+    fn enter_term(&mut self, term: u64, ctx: &mut MemberContext) {
         if term <= self.term {
             return;
         }

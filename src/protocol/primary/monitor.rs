@@ -41,7 +41,7 @@ const DEMOTION_DELAY: SimDuration = SimDuration::secs(8);
 /// How long another monitor's opinion counts (Sentinel: five times the period of asking).
 const OPINION_LIFETIME: SimDuration = SimDuration::secs(5);
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Monitor {
     // These outlive a crash.
     /// The newest term that it knows.
@@ -52,7 +52,6 @@ pub(super) struct Monitor {
     primary: NodeId,
     config_epoch: u64,
     // A crash loses these.
-    /// By index in the group.
     members: Vec<MonitoredMember>,
     /// The other monitors that believe the primary down, and when they said so.
     agreeing: Vec<(NodeId, SimTime)>,
@@ -65,8 +64,9 @@ pub(super) struct Monitor {
     last_run: SimTime,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 struct MonitoredMember {
+    node: NodeId,
     last_heard: SimTime,
     report: Option<MemberReport>,
     opinion: Liveness,
@@ -74,18 +74,6 @@ struct MonitoredMember {
     last_role_check: Option<SimTime>,
     /// Since when the member wrongly believes that it is primary.
     claims_primary_since: Option<SimTime>,
-}
-
-impl MonitoredMember {
-    fn from(now: SimTime) -> Self {
-        Self {
-            last_heard: now,
-            report: None,
-            opinion: Liveness::Up,
-            last_role_check: None,
-            claims_primary_since: None,
-        }
-    }
 }
 
 #[derive(Debug, Clone)]
@@ -98,25 +86,16 @@ struct FailoverAttempt {
 }
 
 impl Monitor {
-    pub(super) fn new(primary: NodeId, members: usize) -> Self {
-        Self {
-            epoch: 1,
-            voted_epoch: 1,
-            primary,
-            config_epoch: 1,
-            members: vec![MonitoredMember::from(SimTime::ZERO); members],
-            agreeing: Vec::new(),
-            is_objectively_down: false,
-            attempt: None,
-            not_before: SimTime::ZERO,
-            round: 0,
-            last_run: SimTime::ZERO,
-        }
+    pub(super) fn new(primary: NodeId, group: &[NodeId]) -> Self {
+        let members = group.iter().map(|&node| MonitoredMember { node, ..Default::default() }).collect();
+        Self { epoch: 1, voted_epoch: 1, primary, config_epoch: 1, members, ..Self::default() }
     }
 
     /// Starts, or starts again after a crash: believes every member up.
     pub(super) fn start(&mut self, now: SimTime) {
-        self.members.fill(MonitoredMember::from(now));
+        for member in &mut self.members {
+            *member = MonitoredMember { node: member.node, last_heard: now, ..Default::default() };
+        }
         self.forget_failover();
         self.not_before = now;
         self.last_run = now;
@@ -129,18 +108,11 @@ impl Monitor {
     }
 
     /// Ignores messages for members, and opinions of an earlier primary.
-    pub(super) fn on_message(
-        &mut self,
-        from: NodeId,
-        message: &Message,
-        group: &[NodeId],
-        ctx: &mut MemberContext,
-    ) {
+    pub(super) fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut MemberContext) {
         match message {
-            Message::Report { report, .. } => self.on_report(from, *report, group, ctx),
+            Message::Report { report, .. } => self.on_report(from, *report, ctx),
             Message::AskDown { round, primary } => {
-                let is_same = *primary == self.primary;
-                let opinion = if is_same { self.opinion_of(*primary, group) } else { Liveness::Up };
+                let opinion = if *primary == self.primary { self.opinion_of_primary() } else { Liveness::Up };
                 ctx.send(from, Message::Opinion { round: *round, primary: *primary, opinion });
             }
             Message::Opinion { primary, opinion, .. } if *primary == self.primary => {
@@ -150,19 +122,19 @@ impl Monitor {
                 }
             }
             Message::RequestVote { term, .. } => self.vote(from, *term, ctx),
-            Message::Vote { term, is_granted: true, .. } => self.count_vote(from, *term, group, ctx),
+            Message::Vote { term, is_granted: true, .. } => self.count_vote(from, *term, ctx),
             _ => {}
         }
     }
 
-    fn opinion_of(&self, node: NodeId, group: &[NodeId]) -> Liveness {
-        let index = group.iter().position(|member| *member == node);
-        index.map_or(Liveness::Up, |index| self.members[index].opinion)
+    fn opinion_of_primary(&self) -> Liveness {
+        let primary = self.members.iter().find(|member| member.node == self.primary);
+        primary.map_or(Liveness::Up, |member| member.opinion)
     }
 
     /// A member answered a probe.
-    fn on_report(&mut self, from: NodeId, report: MemberReport, group: &[NodeId], ctx: &mut MemberContext) {
-        let Some(index) = group.iter().position(|member| *member == from) else { return };
+    fn on_report(&mut self, from: NodeId, report: MemberReport, ctx: &mut MemberContext) {
+        let Some(index) = self.members.iter().position(|member| member.node == from) else { return };
         let member = &mut self.members[index];
         member.last_heard = ctx.now();
         member.report = Some(report);
@@ -204,7 +176,7 @@ impl Monitor {
     }
 
     /// The periodic run: probes all members, and considers a failover if the primary is silent.
-    pub(super) fn on_timer(&mut self, group: &[NodeId], ctx: &mut MemberContext) {
+    pub(super) fn on_timer(&mut self, ctx: &mut MemberContext) {
         let Some(monitors) = ctx.policy.monitors() else { return };
         let (now, period) = (ctx.now(), monitors.period());
         // A monitor that waits for its next attempt wakes exactly then, and not at its next round. Otherwise
@@ -219,28 +191,28 @@ impl Monitor {
         }
         self.last_run = now;
         self.round += 1;
-        for node in group {
-            ctx.send(*node, Message::Probe { round: self.round });
+        for member in &self.members {
+            ctx.send(member.node, Message::Probe { round: self.round });
         }
-        for (node, member) in group.iter().zip(&mut self.members) {
+        for member in &mut self.members {
             let is_silent = now.since(member.last_heard) >= monitors.down_after;
-            if *node != ctx.me && member.opinion == Liveness::Up && is_silent {
+            if member.node != ctx.me && member.opinion == Liveness::Up && is_silent {
                 member.opinion = Liveness::Down;
-                ctx.emit(ReplicationEvent::Suspected { node: *node });
+                ctx.emit(ReplicationEvent::Suspected { node: member.node });
             }
         }
-        match self.opinion_of(self.primary, group) {
-            Liveness::Down => self.consider_failover(monitors, group, ctx),
+        match self.opinion_of_primary() {
+            Liveness::Down => self.consider_failover(monitors, ctx),
             Liveness::Up => {
                 self.is_objectively_down = false;
                 self.agreeing.clear();
-                self.redirect_replicas(group, ctx);
+                self.redirect_replicas(ctx);
             }
         }
     }
 
     /// Asks the other monitors about the primary, and starts a failover once a quorum believes it down.
-    fn consider_failover(&mut self, monitors: &MonitorRules, group: &[NodeId], ctx: &mut MemberContext) {
+    fn consider_failover(&mut self, monitors: &MonitorRules, ctx: &mut MemberContext) {
         let now = ctx.now();
         send_to_others(monitors, &Message::AskDown { round: self.round, primary: self.primary }, ctx);
         self.agreeing.retain(|(_, at)| now.since(*at) <= OPINION_LIFETIME);
@@ -257,11 +229,11 @@ impl Monitor {
             self.attempt = None;
         }
         if self.attempt.is_none() && now >= self.not_before {
-            self.start_failover(monitors, group, ctx);
+            self.start_failover(monitors, ctx);
         }
     }
 
-    fn start_failover(&mut self, monitors: &MonitorRules, group: &[NodeId], ctx: &mut MemberContext) {
+    fn start_failover(&mut self, monitors: &MonitorRules, ctx: &mut MemberContext) {
         self.epoch += 1;
         let term = self.epoch;
         self.voted_epoch = term;
@@ -269,7 +241,7 @@ impl Monitor {
         self.delay_next_attempt(term, ctx);
         let request = Message::RequestVote { term, last: (0, 0), from: ElectionKind::Monitor };
         send_to_others(monitors, &request, ctx);
-        self.fail_over_if_authorised(group, ctx);
+        self.fail_over_if_authorised(ctx);
     }
 
     /// A monitor that starts an attempt, or votes for another's, waits before its own next attempt.
@@ -290,19 +262,19 @@ impl Monitor {
         ctx.send(from, Message::Vote { term, is_granted, from: ElectionKind::Monitor });
     }
 
-    fn count_vote(&mut self, from: NodeId, term: u64, group: &[NodeId], ctx: &mut MemberContext) {
+    fn count_vote(&mut self, from: NodeId, term: u64, ctx: &mut MemberContext) {
         if let Some(attempt) = &mut self.attempt
             && attempt.term == term
             && !attempt.votes.contains(&from)
         {
             attempt.votes.push(from);
-            self.fail_over_if_authorised(group, ctx);
+            self.fail_over_if_authorised(ctx);
         }
     }
 
-    fn fail_over_if_authorised(&mut self, group: &[NodeId], ctx: &mut MemberContext) {
+    fn fail_over_if_authorised(&mut self, ctx: &mut MemberContext) {
         let needed = ctx.policy.monitors().map_or(usize::MAX, MonitorRules::required_votes);
-        let candidate = self.best_candidate(group, ctx);
+        let candidate = self.best_candidate(ctx);
         let Some(attempt) = &mut self.attempt else { return };
         if attempt.promoted.is_some() || attempt.votes.len() < needed {
             return;
@@ -320,23 +292,24 @@ impl Monitor {
 
     /// The best replica: the one with the lowest priority (0 never), then the highest offset, then the
     /// smallest run id.
-    fn best_candidate(&self, group: &[NodeId], ctx: &MemberContext) -> Option<NodeId> {
-        let candidates = group.iter().zip(&self.members).filter_map(|(node, member)| {
+    fn best_candidate(&self, ctx: &MemberContext) -> Option<NodeId> {
+        let candidates = self.members.iter().filter_map(|member| {
             let report = member.report.filter(|report| report.role != MemberRole::Primary)?;
-            let priority = ctx.policy.priority(*node);
-            let is_eligible = priority > 0 && *node != self.primary && member.opinion == Liveness::Up;
-            is_eligible.then_some((priority, Reverse(report.offset), report.run_id, *node))
+            let priority = ctx.policy.priority(member.node);
+            let is_eligible = priority > 0 && member.node != self.primary && member.opinion == Liveness::Up;
+            is_eligible.then_some((priority, Reverse(report.offset), report.run_id, member.node))
         });
         candidates.min().map(|(_, _, _, node)| node)
     }
 
     /// Orders replicas that follow another primary, or none, to follow the present one.
-    fn redirect_replicas(&self, group: &[NodeId], ctx: &mut MemberContext) {
-        for (node, member) in group.iter().zip(&self.members) {
-            let report = member.report.filter(|_| member.opinion == Liveness::Up && *node != self.primary);
+    fn redirect_replicas(&self, ctx: &mut MemberContext) {
+        for member in &self.members {
+            let report =
+                member.report.filter(|_| member.opinion == Liveness::Up && member.node != self.primary);
             let Some(MemberReport { role: MemberRole::Replica { of }, term, .. }) = report else { continue };
             if of != Some(self.primary) && term <= self.config_epoch {
-                self.send_follow(*node, ctx);
+                self.send_follow(member.node, ctx);
             }
         }
     }

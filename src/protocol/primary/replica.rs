@@ -117,7 +117,7 @@ impl ReplicaSetMember {
             identity: ReplicationIdPair::new(ReplicationId::of(seed, primary)),
             disk: None,
             election: ElectionState::default(),
-            monitor: is_monitored.then(|| Monitor::new(primary, members.len())),
+            monitor: is_monitored.then(|| Monitor::new(primary, &members)),
             regional: RegionalState::new(me, policy),
             rolled_back: Vec::new(),
             rolled_back_count: 0,
@@ -204,7 +204,7 @@ impl ReplicaSetMember {
             MemberTimer::Cron => self.cron(ctx),
             MemberTimer::Monitor => {
                 if let Some(monitor) = &mut self.monitor {
-                    monitor.on_timer(&self.group, ctx);
+                    monitor.on_timer(ctx);
                 }
             }
             MemberTimer::Election => self.check_election_timeout(ctx),
@@ -249,25 +249,18 @@ impl ReplicaSetMember {
             }
             Message::Promote { term } => self.on_promote(*term, ctx),
             Message::Follow { term, primary, .. } => self.on_follow(*term, *primary, ctx),
-            Message::StepUp { term } => self.step_up(*term, ctx),
             Message::TakeOver { term } => self.on_take_over(from, *term, ctx),
-            Message::RequestVote { term, last, from: kind } if *kind != ElectionKind::Monitor => {
-                self.vote(from, (*term, *kind), *last, ctx);
-            }
-            Message::Vote { term, is_granted, from: kind } if *kind != ElectionKind::Monitor => {
-                self.enter_term(*term, ctx);
-                if *is_granted {
-                    self.count_vote(from, *term, *kind, ctx);
-                }
-            }
-            Message::RequestVote { .. }
-            | Message::Vote { .. }
+            Message::RequestVote { from: ElectionKind::Monitor, .. }
+            | Message::Vote { from: ElectionKind::Monitor, .. }
             | Message::Report { .. }
             | Message::AskDown { .. }
             | Message::Opinion { .. } => {
                 if let Some(monitor) = &mut self.monitor {
-                    monitor.on_message(from, message, &self.group, ctx);
+                    monitor.on_message(from, message, ctx);
                 }
+            }
+            Message::RequestVote { .. } | Message::Vote { .. } | Message::StepUp { .. } => {
+                self.on_election_message(from, message, ctx);
             }
         }
     }
