@@ -9,8 +9,8 @@ use crate::{
 };
 
 use super::{
-    ClientRequest, OperationOutcome, Placement, ProtocolMessage, ReplicaInputs, ReplicaOutput, Store, Timer,
-    chain::ChainMaster, sql::policy::AdminOrder,
+    ClientRequest, CoordinatorAction, OperationOutcome, Placement, ProtocolMessage, ReplicaInputs,
+    ReplicaOutput, Store, Timer, chain::ChainMaster, sql::policy::AdminOrder,
 };
 
 /// What a replica has at hand while it acts.
@@ -38,6 +38,10 @@ impl ReplicaContext<'_, '_> {
         let version = Arc::new(version);
         self.out.push(ReplicaOutput::Accepted { op, version: Arc::clone(&version) });
         version
+    }
+
+    pub(super) fn record_action(&mut self, op: OperationId, key: KeyId, effort: CoordinatorAction) {
+        self.out.push(ReplicaOutput::CoordinatorActed { op, key, effort });
     }
 
     pub(super) fn set_timer(&mut self, timer: Timer, after: SimDuration) {

@@ -22,8 +22,8 @@
 use std::sync::Arc;
 
 use super::{
-    DigestComparison, Digests, KeySubset, LeaderlessMessage, LeaderlessReplica, Placement, ReplicaContext,
-    Store, SyncDirection,
+    DigestComparison, Digests, KeySubset, LeaderlessMessage as Message, LeaderlessReplica, Placement,
+    ReplicaContext, Store, SyncDirection,
     message::{KeyContents, both_replicate, find_digest, leaf_of},
 };
 use crate::{
@@ -76,52 +76,43 @@ impl LeaderlessReplica {
         send_contents(others, (round, SyncDirection::PushPull), ctx);
     }
 
-    pub(super) fn on_sync(
-        &mut self,
-        from: NodeId,
-        (round, exchange): Round,
-        contents: &KeyContents,
-        ctx: &mut ReplicaContext,
-    ) {
-        if exchange.pushes() {
-            for (key, held) in contents.iter() {
-                self.apply_version(*key, held, ctx);
+    /// Stores the data that this replica lacked, and sends the data that the other side asks for.
+    pub(super) fn on_round_message(&mut self, from: NodeId, message: &Message, ctx: &mut ReplicaContext) {
+        match message {
+            Message::Sync { round, exchange, contents } => {
+                if exchange.pushes() {
+                    self.apply_contents(contents, ctx);
+                }
+                if exchange.pulls() {
+                    send_reply(from, *round, missing_at(from, contents, None, ctx), None, ctx);
+                }
             }
-        }
-        if exchange.pulls() {
-            send_reply(from, round, missing_at(from, contents, None, ctx), None, ctx);
+            Message::SyncReply { round, contents, wanted } => {
+                self.apply_contents(contents, ctx);
+                if wanted.is_some() {
+                    send_reply(from, *round, missing_at(from, contents, wanted.as_deref(), ctx), None, ctx);
+                }
+            }
+            Message::Compare(comparison) => on_compare(from, comparison, ctx),
+            _ => {}
         }
     }
 
-    /// Stores the data that this replica lacked, and sends the keys that the other side asks for.
-    pub(super) fn on_sync_reply(
-        &mut self,
-        from: NodeId,
-        round: u64,
-        (contents, wanted): (&KeyContents, Option<&KeySubset>),
-        ctx: &mut ReplicaContext,
-    ) {
+    fn apply_contents(&mut self, contents: &KeyContents, ctx: &mut ReplicaContext) {
         for (key, held) in contents.iter() {
             self.apply_version(*key, held, ctx);
-        }
-        if wanted.is_some() {
-            send_reply(from, round, missing_at(from, contents, wanted, ctx), None, ctx);
         }
     }
 }
 
 /// Sends everything that this replica holds.
-fn send_contents(
-    peers: impl IntoIterator<Item = NodeId>,
-    (round, exchange): Round,
-    ctx: &mut ReplicaContext,
-) {
+fn send_contents(peers: impl Iterator<Item = NodeId>, (round, exchange): Round, ctx: &mut ReplicaContext) {
     let contents = ctx.store.shared_contents();
     if contents.is_empty() && exchange == SyncDirection::Push {
         return;
     }
     for to in peers {
-        ctx.send(to, LeaderlessMessage::Sync { round, exchange, contents: Arc::clone(&contents) });
+        ctx.send(to, Message::Sync { round, exchange, contents: Arc::clone(&contents) });
     }
 }
 
@@ -135,13 +126,13 @@ fn send_reply(
 ) {
     if wanted.is_some() || !contents.is_empty() {
         let (contents, wanted) = (contents.into(), wanted.map(Box::new));
-        ctx.send(to, LeaderlessMessage::SyncReply { round, contents, wanted });
+        ctx.send(to, Message::SyncReply { round, contents, wanted });
     }
 }
 
 fn send_digests(to: NodeId, (round, exchange): Round, digests: Digests, ctx: &mut ReplicaContext) {
     let comparison = DigestComparison { round, exchange, digests };
-    ctx.send(to, LeaderlessMessage::Compare(Arc::new(comparison)));
+    ctx.send(to, Message::Compare(Arc::new(comparison)));
 }
 
 /// Opens a comparison of the digests of single keys.
@@ -185,7 +176,7 @@ fn send_key_digests(to: NodeId, round: Round, concerns: impl Fn(KeyId) -> bool, 
 }
 
 /// Takes the next step of a comparison: descends in the tree, or exchanges the keys that differ.
-pub(super) fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaContext) {
+fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaContext) {
     let placement = ctx.inputs.placement;
     let &DigestComparison { round, exchange, .. } = comparison;
     if comparison.is_root() && exchange.pulls() {

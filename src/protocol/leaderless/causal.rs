@@ -97,17 +97,12 @@ impl Store {
 
     /// The part of `held` that the replica may show at once.
     pub fn deliverable(&self, held: &KeyState, placement: Placement, settings: &ClusterSettings) -> KeyState {
-        if has_no_dependencies(held) {
-            return held.clone();
-        }
+        let is_free = |part: &KeyState| self.blocked_by(part, placement, settings).is_empty();
         match held {
-            KeyState::Siblings(_) => held.filtered(|version| {
-                self.blocked_by(&KeyState::One(Arc::clone(version)), placement, settings).is_empty()
-            }),
-            KeyState::Empty | KeyState::One(_) | KeyState::VectorSiblings(_) | KeyState::Crdt(_) => {
-                let blocked = !self.blocked_by(held, placement, settings).is_empty();
-                if blocked { KeyState::Empty } else { held.clone() }
-            }
+            _ if has_no_dependencies(held) => held.clone(),
+            KeyState::Siblings(_) => held.filtered(|version| is_free(&KeyState::One(Arc::clone(version)))),
+            _ if is_free(held) => held.clone(),
+            _ => KeyState::Empty,
         }
     }
 
@@ -258,9 +253,7 @@ impl LeaderlessReplica {
     pub(crate) fn held_back(&self) -> impl Iterator<Item = (KeyId, &KeyState)> {
         self.held_back.iter().map(|waiting| (waiting.key, &waiting.held))
     }
-}
 
-impl LeaderlessReplica {
     /// Merges `held` into the store and reports the changes. Ignores keys that this replica does not hold.
     /// Returns false if some of `held` must wait for other writes, or is dropped.
     pub(super) fn apply_version(&mut self, key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) -> bool {

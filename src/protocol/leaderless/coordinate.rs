@@ -14,12 +14,12 @@ use std::sync::Arc;
 
 use super::{
     ClientRequest, CoordinatorAction, LeaderlessMessage, LeaderlessReplica, OperationOutcome, Placement,
-    ReplicaContext, ReplicaOutput, Timer, owners,
+    ReplicaContext, Timer, owners,
     quorum::{
         accepts_hint, count_eligible, counting_stand_ins, is_enough_alone, is_met, nearest_replicas,
         shortage, stand_ins,
     },
-    replica::PendingWrite,
+    replica::{PendingWrite, UnacknowledgedWrite},
 };
 use crate::{
     action::{
@@ -132,7 +132,10 @@ impl LeaderlessReplica {
                 }
             }
         }
-        self.track_acks((op, cause), (key, held), sent_to, ctx);
+        if !sent_to.is_empty() {
+            let write = UnacknowledgedWrite { cause, key, held: held.clone(), replicas: sent_to, attempt: 1 };
+            self.track_acks(op, write, ctx);
+        }
     }
 
     /// `to` is believed down: sends the write to its stand-in, or keeps a hint. Returns false if the rules
@@ -146,7 +149,7 @@ impl LeaderlessReplica {
     ) -> bool {
         let ClientRequest { op, cause, key, .. } = *request;
         if let Some((node, instead_of)) = stand_ins.iter().find(|(_, target)| *target == to).copied() {
-            record_action(op, key, CoordinatorAction::StoodIn { node, instead_of }, ctx);
+            ctx.record_action(op, key, CoordinatorAction::StoodIn { node, instead_of });
             if node != ctx.me {
                 let (held, instead_of) = (held.clone(), Some(instead_of));
                 ctx.send(node, LeaderlessMessage::Write { op, key, held, attempt: 0, instead_of });
@@ -281,17 +284,8 @@ fn forward(request: &ClientRequest, ctx: &mut ReplicaContext) {
         let answer = OperationOutcome::Unavailable { required: block_for.count, alive: 0 };
         return reply(op, client, answer, ctx);
     };
-    record_action(op, key, CoordinatorAction::Forwarded { to }, ctx);
+    ctx.record_action(op, key, CoordinatorAction::Forwarded { to });
     ctx.send(to, LeaderlessMessage::Forward(Arc::new(request.clone())));
-}
-
-pub(super) fn record_action(
-    op: OperationId,
-    key: KeyId,
-    effort: CoordinatorAction,
-    ctx: &mut ReplicaContext,
-) {
-    ctx.out.push(ReplicaOutput::CoordinatorActed { op, key, effort });
 }
 
 /// Answers a client, through the replica that it asked.

@@ -35,27 +35,21 @@ impl ReplicaProtocol for LeaderlessReplica {
                 self.hints.candidates.on_ack(*op, from);
                 self.count_ack(*op, from, ctx);
             }
-            Message::Read { op, key, want, attempt } => {
-                ctx.send(from, self.answer_read(*op, *key, *want, *attempt, ctx));
-            }
-            Message::ReadReply { op, held, .. } => self.on_read_reply(*op, from, held, ctx),
-            Message::Digest { op, content, .. } => self.on_digest(*op, from, *content, ctx),
+            Message::Read { .. }
+            | Message::ReadReply { .. }
+            | Message::Digest { .. }
+            | Message::RepairAck { .. } => self.on_read_message(from, message, ctx),
             Message::Repair { op, key, held, attempt } => {
                 if ctx.owns(*key) && self.apply_version(*key, held, ctx) {
                     let (op, content, attempt) = (*op, held.digest(), *attempt);
                     ctx.send(from, Message::RepairAck { op, content, attempt });
                 }
             }
-            Message::RepairAck { op, content, .. } => self.on_repair_ack(*op, from, *content, ctx),
             Message::Forward(request) => self.on_forward(request, ctx),
             Message::ForwardReply { op, answer } => ctx.reply(*op, answer.clone()),
-            Message::Sync { round, exchange, contents } => {
-                self.on_sync(from, (*round, *exchange), contents, ctx);
+            Message::Sync { .. } | Message::SyncReply { .. } | Message::Compare(_) => {
+                self.on_round_message(from, message, ctx);
             }
-            Message::SyncReply { round, contents, wanted } => {
-                self.on_sync_reply(from, *round, (contents, wanted.as_deref()), ctx);
-            }
-            Message::Compare(comparison) => super::anti_entropy::on_compare(from, comparison, ctx),
             Message::Hint { cause, key, held, attempt } => {
                 // Without an acknowledgement the sender keeps the hint and tries again later.
                 if self.apply_version(*key, held, ctx) {

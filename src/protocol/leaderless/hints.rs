@@ -37,14 +37,7 @@ impl LeaderlessReplica {
         let (Some(rules), Some(write)) = (rules, held.newest()) else { return false };
         self.hints.replay_every = rules.replay_every;
         let since = ctx.now();
-        let hint = self.hints.hints.entry((target, key)).or_insert(Hint {
-            cause,
-            held: KeyState::Empty,
-            on_disk: KeyState::Empty,
-            is_file_closed: false,
-            since,
-            attempt: 0,
-        });
+        let hint = self.hints.hints.entry((target, key)).or_insert(Hint { cause, since, ..Hint::default() });
         let conflicts = ctx.conflicts(key);
         if let MergeOutcome::Stored { over } = hint.held.merge(held, conflicts) {
             (hint.cause, hint.attempt) = (cause, 0);

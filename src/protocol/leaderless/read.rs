@@ -14,10 +14,10 @@
 use std::borrow::Cow;
 
 use super::{
-    ClientRequest, CoordinatorAction, LeaderlessMessage, LeaderlessReplica, OperationOutcome, ReadKind,
-    ReplicaContext, Timer,
+    ClientRequest, CoordinatorAction, LeaderlessMessage as Message, LeaderlessReplica, OperationOutcome,
+    ReadKind, ReplicaContext, Timer,
     causal::plausible_part,
-    coordinate::{record_action, reply},
+    coordinate::reply,
     quorum::{counting_stand_ins, is_enough_alone, is_met, minimal_quorum, nearest_replicas},
     replica::{PendingRead, ReadReply, ReadStage},
     tombstones::is_purgeable,
@@ -56,7 +56,7 @@ impl LeaderlessReplica {
                 let (content, kind) = (merged.digest(), ReadKind::Contents);
                 replies.push(ReadReply { node: to, content, kind, repaired_with: 0 });
             } else {
-                ctx.send(to, LeaderlessMessage::Read { op, key, want, attempt: 0 });
+                ctx.send(to, Message::Read { op, key, want, attempt: 0 });
             }
             if asks == ReadTargets::Exactly {
                 want = ReadKind::Digest;
@@ -79,19 +79,21 @@ impl LeaderlessReplica {
         self.continue_read(op, ctx);
     }
 
-    /// The answer to another coordinator's read.
-    pub(super) fn answer_read(
-        &self,
-        op: OperationId,
-        key: KeyId,
-        want: ReadKind,
-        attempt: u32,
-        ctx: &ReplicaContext,
-    ) -> LeaderlessMessage {
-        let held = self.visible_state(key, ctx);
-        match want {
-            ReadKind::Contents => LeaderlessMessage::ReadReply { op, held: held.into_owned(), attempt },
-            ReadKind::Digest => LeaderlessMessage::Digest { op, content: held.digest(), attempt },
+    /// Handles the read of another coordinator, or an answer to a read or a repair of this one.
+    pub(super) fn on_read_message(&mut self, from: NodeId, message: &Message, ctx: &mut ReplicaContext) {
+        match *message {
+            Message::Read { op, key, want: ReadKind::Contents, attempt } => {
+                let held = self.visible_state(key, ctx).into_owned();
+                ctx.send(from, Message::ReadReply { op, held, attempt });
+            }
+            Message::Read { op, key, want: ReadKind::Digest, attempt } => {
+                let content = self.visible_state(key, ctx).digest();
+                ctx.send(from, Message::Digest { op, content, attempt });
+            }
+            Message::ReadReply { op, ref held, .. } => self.on_read_reply(op, from, held, ctx),
+            Message::Digest { op, content, .. } => self.on_digest(op, from, content, ctx),
+            Message::RepairAck { op, content, .. } => self.on_repair_ack(op, from, content, ctx),
+            _ => {}
         }
     }
 
@@ -132,13 +134,7 @@ impl LeaderlessReplica {
     }
 
     /// Merges an answer into the result, except for versions that the clock rejects by their stamps.
-    pub(super) fn on_read_reply(
-        &mut self,
-        op: OperationId,
-        from: NodeId,
-        held: &KeyState,
-        ctx: &mut ReplicaContext,
-    ) {
+    fn on_read_reply(&mut self, op: OperationId, from: NodeId, held: &KeyState, ctx: &mut ReplicaContext) {
         let plausible = held.all_versions().first().and_then(|first| plausible_part(first.key, held, ctx));
         let held = plausible.as_ref().unwrap_or(held);
         let Some(read) = self.pending_reads.get_mut(op) else { return };
@@ -148,13 +144,7 @@ impl LeaderlessReplica {
         }
     }
 
-    pub(super) fn on_digest(
-        &mut self,
-        op: OperationId,
-        from: NodeId,
-        content: u64,
-        ctx: &mut ReplicaContext,
-    ) {
+    fn on_digest(&mut self, op: OperationId, from: NodeId, content: u64, ctx: &mut ReplicaContext) {
         let Some(read) = self.pending_reads.get_mut(op) else { return };
         if read.record_reply(from, content, ReadKind::Digest) {
             self.continue_read(op, ctx);
@@ -162,13 +152,7 @@ impl LeaderlessReplica {
     }
 
     /// `from` has stored the repair with the digest `content`.
-    pub(super) fn on_repair_ack(
-        &mut self,
-        op: OperationId,
-        from: NodeId,
-        content: u64,
-        ctx: &mut ReplicaContext,
-    ) {
+    fn on_repair_ack(&mut self, op: OperationId, from: NodeId, content: u64, ctx: &mut ReplicaContext) {
         let Some(read) = self.pending_reads.get_mut(op) else { return };
         let reply = read.replies.iter_mut().find(|reply| reply.node == from);
         if let Some(reply) = reply.filter(|_| content == read.merged.digest()) {
@@ -217,10 +201,9 @@ impl LeaderlessReplica {
         let Some(read) = self.pending_reads.get_mut(op) else { return };
         read.stage = ReadStage::Reconciling;
         let key = read.key;
-        record_action(op, key, CoordinatorAction::DigestsDiffered, ctx);
+        ctx.record_action(op, key, CoordinatorAction::DigestsDiffered);
         for reply in read.replies.iter().filter(|reply| reply.kind == ReadKind::Digest) {
-            let body = LeaderlessMessage::Read { op, key, want: ReadKind::Contents, attempt: 1 };
-            ctx.send(reply.node, body);
+            ctx.send(reply.node, Message::Read { op, key, want: ReadKind::Contents, attempt: 1 });
         }
     }
 
@@ -279,11 +262,11 @@ impl LeaderlessReplica {
             }
         }
         for (to, attempt) in stale {
-            record_action(op, key, CoordinatorAction::Repaired { to, write }, ctx);
+            ctx.record_action(op, key, CoordinatorAction::Repaired { to, write });
             if to == ctx.me {
                 self.apply_version(key, &merged, ctx);
             } else {
-                ctx.send(to, LeaderlessMessage::Repair { op, key, held: merged.clone(), attempt });
+                ctx.send(to, Message::Repair { op, key, held: merged.clone(), attempt });
             }
         }
     }
@@ -302,8 +285,8 @@ impl LeaderlessReplica {
         let spare = |node: &NodeId| !read.asked.contains(node) && counts(*node);
         let Some(to) = nearest_replicas(key, ctx).into_iter().find(spare) else { return };
         read.asked.push(to);
-        record_action(op, key, CoordinatorAction::Speculated { to }, ctx);
-        ctx.send(to, LeaderlessMessage::Read { op, key, want: ReadKind::Contents, attempt: 0 });
+        ctx.record_action(op, key, CoordinatorAction::Speculated { to });
+        ctx.send(to, Message::Read { op, key, want: ReadKind::Contents, attempt: 0 });
     }
 
     /// Pending reads that may still repair replicas under `rules`: key, and data found so far. A

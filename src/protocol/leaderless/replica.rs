@@ -143,7 +143,7 @@ pub(super) struct HintStore {
     pub(super) candidates: OperationTable<UnacknowledgedWrite>,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Hint {
     /// The seed key of the newest write in it.
     pub(super) cause: u64,
@@ -270,20 +270,15 @@ impl PendingRead {
 }
 
 impl LeaderlessReplica {
-    /// Follows a write that was just sent to `replicas`. Those that stay silent get a hint at the time-out
+    /// Follows a write that was just sent. Replicas that stay silent get a hint at the time-out
     /// (Cassandra, "Hints"), or the write again, as the rules say.
     pub(super) fn track_acks(
         &mut self,
-        (op, cause): (OperationId, u64),
-        (key, held): (KeyId, &KeyState),
-        replicas: Vec<NodeId>,
+        op: OperationId,
+        write: UnacknowledgedWrite,
         ctx: &mut ReplicaContext,
     ) {
-        if replicas.is_empty() {
-            return;
-        }
-        let settings = ctx.inputs.settings;
-        let write = UnacknowledgedWrite { cause, key, held: held.clone(), replicas, attempt: 1 };
+        let (settings, cause) = (ctx.inputs.settings, write.cause);
         if settings.protocol.hints().is_some() {
             self.hints.candidates.insert(op, write.clone());
             ctx.set_timer(Timer::WriteTimeout { op, cause }, settings.timeout);
