@@ -38,6 +38,6 @@ use super::{
     owners, primary, replica_of, replica_protocol::ReplicaContext, store::Store,
 };
 pub use coordinate::needs_replica_coordinator;
-pub use message::{DigestComparison, Digests, KeySubset, LeaderlessMessage, ReadKind, SyncDirection};
+pub use message::{DigestComparison, Digests, KeySubset, LeaderlessMessage, ReadKind};
 pub use quorum::{is_met, minimal_quorum};
 pub use replica::LeaderlessReplica;

@@ -23,17 +23,17 @@ use std::sync::Arc;
 
 use super::{
     DigestComparison, Digests, KeySubset, LeaderlessMessage as Message, LeaderlessReplica, Placement,
-    ReplicaContext, Store, SyncDirection,
+    ReplicaContext, Store,
     message::{KeyContents, both_replicate, find_digest, leaf_of},
 };
 use crate::{
-    action::{AntiEntropy, DigestKind},
+    action::{AntiEntropy, AntiEntropyMode, DigestKind},
     base::{KeyId, NodeId, NodeSet, RandomPurpose, Seed, mix},
     data::KeyState,
 };
 
 /// A round and the way in which data is to move in it.
-type Round = (u64, SyncDirection);
+type Round = (u64, AntiEntropyMode);
 
 impl LeaderlessReplica {
     /// Opens a round with a few random peers.
@@ -63,7 +63,7 @@ impl LeaderlessReplica {
         let peers = draws.map(move |other| NodeId::at(other + usize::from(other >= me.index())));
         let peers =
             peers.filter(move |node| selected.insert(*node)).take(usize::from(settings.fan_out).min(others));
-        ((round, SyncDirection::of(settings.style)), peers)
+        ((round, settings.style), peers)
     }
 
     /// Exchanges all data with every other replica, both ways, now (Cassandra's `nodetool repair`).
@@ -73,7 +73,7 @@ impl LeaderlessReplica {
         self.repairs += 1;
         let me = ctx.me;
         let others = (0..usize::from(ctx.inputs.placement.nodes)).map(NodeId::at).filter(|node| *node != me);
-        send_contents(others, (round, SyncDirection::PushPull), ctx);
+        send_contents(others, (round, AntiEntropyMode::PushPull), ctx);
     }
 
     /// Stores the data that this replica lacked, and sends the data that the other side asks for.
@@ -108,7 +108,7 @@ impl LeaderlessReplica {
 /// Sends everything that this replica holds.
 fn send_contents(peers: impl Iterator<Item = NodeId>, (round, exchange): Round, ctx: &mut ReplicaContext) {
     let contents = ctx.store.shared_contents();
-    if contents.is_empty() && exchange == SyncDirection::Push {
+    if contents.is_empty() && exchange == AntiEntropyMode::Push {
         return;
     }
     for to in peers {
@@ -164,7 +164,7 @@ fn offer_foreign_keys(to: NodeId, round: u64, ctx: &mut ReplicaContext) {
     let (me, placement) = (ctx.me, ctx.inputs.placement);
     let is_foreign = |key| placement.is_owner(to, key) && !placement.is_owner(me, key);
     // A round of its own, so that its messages have other seed keys than the comparison of trees.
-    send_key_digests(to, (round | 1 << 62, SyncDirection::Push), is_foreign, ctx);
+    send_key_digests(to, (round | 1 << 62, AntiEntropyMode::Push), is_foreign, ctx);
 }
 
 fn send_key_digests(to: NodeId, round: Round, concerns: impl Fn(KeyId) -> bool, ctx: &mut ReplicaContext) {

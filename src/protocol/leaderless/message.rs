@@ -34,8 +34,8 @@ pub enum LeaderlessMessage {
     Forward(Arc<ClientRequest>),
     /// The answer for the client.
     ForwardReply { op: OperationId, answer: OperationOutcome },
-    /// Opens a round of anti-entropy.
-    Sync { round: u64, exchange: SyncDirection, contents: KeyContents },
+    /// Opens a round of anti-entropy. After a push the receiver stores the contents; after a pull it sends back what they lack.
+    Sync { round: u64, exchange: AntiEntropyMode, contents: KeyContents },
     /// The data that the receiver lacked. After a comparison of digests, `wanted` asks for the keys that the
     /// sender lacks.
     SyncReply { round: u64, contents: KeyContents, wanted: Option<Box<KeySubset>> },
@@ -136,7 +136,7 @@ impl LeaderlessMessage {
             | Self::ForwardReply { answer: OperationOutcome::Found(held), .. } => {
                 (Some((None, held)), &[][..])
             }
-            Self::Sync { exchange: SyncDirection::Push | SyncDirection::PushPull, contents, .. }
+            Self::Sync { exchange: AntiEntropyMode::Push | AntiEntropyMode::PushPull, contents, .. }
             | Self::SyncReply { contents, .. } => (None, &**contents),
             _ => (None, &[][..]),
         };
@@ -144,23 +144,12 @@ impl LeaderlessMessage {
     }
 }
 
-/// What the receiver of a round's first message does with the contents.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum SyncDirection {
-    /// Store them.
-    Push,
-    /// Only compare them, and send back the data that the sender lacks.
-    Pull,
-    /// Both.
-    PushPull,
-}
-
 /// One step of a comparison of digests.
 #[derive(Debug, Clone)]
 pub struct DigestComparison {
     pub round: u64,
     /// Which way data that differs is to move, as the sender sees it.
-    pub exchange: SyncDirection,
+    pub exchange: AntiEntropyMode,
     pub digests: Digests,
 }
 
@@ -236,15 +225,7 @@ impl KeySubset {
     }
 }
 
-impl SyncDirection {
-    pub(super) fn of(style: AntiEntropyMode) -> Self {
-        match style {
-            AntiEntropyMode::Push => Self::Push,
-            AntiEntropyMode::Pull => Self::Pull,
-            AntiEntropyMode::PushPull => Self::PushPull,
-        }
-    }
-
+impl AntiEntropyMode {
     pub fn pushes(self) -> bool {
         self != Self::Pull
     }
