@@ -92,10 +92,10 @@ pub enum CorrelationId {
     Op(OperationId),
 }
 
-/// Each kind, and its name on the screen. The order is part of every message's seed key: add new kinds at the
-/// end.
+/// Each kind, its name on the screen, and its traffic. The order is part of every message's seed key: add new
+/// kinds at the end.
 macro_rules! message_kinds {
-    ($($kind:ident $name:literal,)*) => {
+    ($($kind:ident $name:literal $traffic:ident,)*) => {
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
         pub enum MessageKind { $($kind,)* }
 
@@ -103,73 +103,59 @@ macro_rules! message_kinds {
             pub fn name(self) -> &'static str {
                 match self { $(Self::$kind => $name,)* }
             }
+
+            /// True for background traffic between replicas. The screen hides it as long as it brings no new data.
+            pub fn is_gossip(self) -> bool {
+                match self { $(Self::$kind => matches!(TrafficKind::$traffic, TrafficKind::Gossip),)* }
+            }
         }
     };
 }
 
-message_kinds! {
-    Write "write",
-    WriteAck "ack",
-    Read "read",
-    ReadReply "reply",
-    Sync "gossip",
-    SyncReply "gossip reply",
-    Hint "hint",
-    HintAck "hint ack",
-    Heartbeat "heartbeat",
-    Psync "resync?",
-    PartialResync "partial resync",
-    FullResync "full resync",
-    Stream "stream",
-    StreamAck "offset",
-    GetAck "offset?",
-    Ping "ping",
-    Reset "reset",
-    NotPrimary "not primary",
-    Forward "request",
-    ForwardReply "answer",
-    Probe "probe",
-    Report "report",
-    AskDown "down?",
-    Opinion "opinion",
-    RequestVote "vote?",
-    Vote "vote",
-    FailoverCommand "order",
-    Digest "digest",
-    Repair "repair",
-    RepairAck "repair ack",
-    RegionResync "since?",
-    RegionWrites "replicate",
-    RegionAck "taken",
-    RegionPing "alive",
-    GlobalOffset "everywhere",
-    ConfirmLeader "leader?",
-    LeaderConfirmed "leader",
-    Compare "compare",
-    Connect "connect",
-    Close "close",
+enum TrafficKind {
+    Work,
+    Gossip,
 }
 
-impl MessageKind {
-    /// True for background traffic between replicas. The screen hides it as long as it brings no new data.
-    pub fn is_gossip(self) -> bool {
-        matches!(
-            self,
-            Self::Sync
-                | Self::SyncReply
-                | Self::Compare
-                | Self::Heartbeat
-                | Self::StreamAck
-                | Self::Ping
-                | Self::Probe
-                | Self::Report
-                | Self::AskDown
-                | Self::Opinion
-                | Self::RegionAck
-                | Self::RegionPing
-                | Self::GlobalOffset
-                | Self::Connect
-                | Self::Close
-        )
-    }
+message_kinds! {
+    Write "write" Work,
+    WriteAck "ack" Work,
+    Read "read" Work,
+    ReadReply "reply" Work,
+    Sync "gossip" Gossip,
+    SyncReply "gossip reply" Gossip,
+    Hint "hint" Work,
+    HintAck "hint ack" Work,
+    Heartbeat "heartbeat" Gossip,
+    Psync "resync?" Work,
+    PartialResync "partial resync" Work,
+    FullResync "full resync" Work,
+    Stream "stream" Work,
+    StreamAck "offset" Gossip,
+    GetAck "offset?" Work,
+    Ping "ping" Gossip,
+    Reset "reset" Work,
+    NotPrimary "not primary" Work,
+    Forward "request" Work,
+    ForwardReply "answer" Work,
+    Probe "probe" Gossip,
+    Report "report" Gossip,
+    AskDown "down?" Gossip,
+    Opinion "opinion" Gossip,
+    RequestVote "vote?" Work,
+    Vote "vote" Work,
+    FailoverCommand "order" Work,
+    Digest "digest" Work,
+    Repair "repair" Work,
+    RepairAck "repair ack" Work,
+    RegionResync "since?" Work,
+    RegionWrites "replicate" Work,
+    RegionAck "taken" Gossip,
+    RegionPing "alive" Gossip,
+    GlobalOffset "everywhere" Gossip,
+    ConfirmLeader "leader?" Work,
+    LeaderConfirmed "leader" Work,
+    Compare "compare" Gossip,
+    Connect "connect" Gossip,
+    Close "close" Gossip,
 }
