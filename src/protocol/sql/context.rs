@@ -31,12 +31,9 @@ impl DerefMut for SqlContext<'_, '_, '_> {
 }
 
 impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
-    /// Runs `action` with this context, unless another protocol runs.
-    pub(super) fn run(replica: &'c mut ReplicaContext<'d, 'a>, action: impl FnOnce(&mut Self)) {
-        let (settings, now) = (replica.inputs.settings, replica.now());
-        if let Some(policy) = settings.sql() {
-            action(&mut Self { replica, policy, now });
-        }
+    /// `None` under another protocol.
+    pub(super) fn new(replica: &'c mut ReplicaContext<'d, 'a>) -> Option<Self> {
+        Some(Self { policy: replica.inputs.settings.sql()?, now: replica.now(), replica })
     }
 
     /// Sets a timer, and returns when it runs out.

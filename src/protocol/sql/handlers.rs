@@ -24,12 +24,11 @@ const ADDRESS_MOVE: (SimDuration, SimDuration) = (SimDuration::millis(2_400), Si
 impl SqlServer {
     /// Runs `action`, then everything that waited for its effect.
     fn act(&mut self, ctx: &mut ReplicaContext, action: impl FnOnce(&mut Self, &mut SqlContext)) {
-        SqlContext::run(ctx, |ctx| {
-            action(self, ctx);
-            self.complete_transition(ctx);
-            self.release_commits(ctx);
-            self.resume_requests(ctx);
-        });
+        let Some(ctx) = &mut SqlContext::new(ctx) else { return };
+        action(self, ctx);
+        self.complete_transition(ctx);
+        self.release_commits(ctx);
+        self.resume_requests(ctx);
     }
 
     /// Sets the periodic timers of the host, each at a phase of its own.
@@ -46,7 +45,7 @@ impl SqlServer {
     fn receive(&mut self, from: NodeId, message: &SqlMessage, ctx: &mut SqlContext) {
         let link = (from, message.connection);
         match &message.body {
-            Body::Connect(log) => self.on_connect(link, log, ctx),
+            Body::Connect(log) => self.on_connect(from, message.connection, log, ctx),
             Body::RequestCopy => self.on_copy_request(link, ctx),
             Body::Status { packet, report } => self.on_status(link, (*packet, *report), ctx),
             Body::CloseByStandby => {
@@ -64,7 +63,7 @@ impl SqlServer {
                 self.send(from, message.connection, Body::CloseByStandby, ctx);
             }
             _ if !self.is_upstream(link) => {}
-            Body::Accept { from: start, missed } => self.on_accept(from, (*start, *missed), ctx),
+            Body::Accept { from: start, missed } => self.on_accept(from, *start, *missed, ctx),
             Body::Refuse(fault) => self.on_refusal(*fault, ctx),
             Body::Copy(copy) => self.on_copy(from, copy, ctx),
             Body::Entries { packet, after, entries } => self.on_entries(*packet, *after, entries, ctx),

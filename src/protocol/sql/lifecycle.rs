@@ -240,14 +240,11 @@ impl SqlServer {
     pub(super) fn on_copy(&mut self, from: NodeId, copy: &DataCopy, ctx: &mut SqlContext) {
         let Some(kind) = self.upstream.needs.take() else { return };
         self.upstream.state = ReceiverState::Idle;
-        if kind == CopyKind::Rewind && !self.try_rewind(copy, ctx) {
-            return;
+        match kind {
+            CopyKind::Full => ctx.emit(SqlEvent::Copied { from }),
+            CopyKind::Rewind if self.try_rewind(copy, ctx) => ctx.emit(SqlEvent::Rewound { from }),
+            CopyKind::Rewind => return,
         }
-        ctx.emit(if kind == CopyKind::Rewind {
-            SqlEvent::Rewound { from }
-        } else {
-            SqlEvent::Copied { from }
-        });
         replace_all(&copy.rows, DiscardReason::Resynced, ctx);
         self.reset_data(copy.log.clone(), copy.applied);
         if copy.applied < self.log.end() {

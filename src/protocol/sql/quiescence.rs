@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{
     ApplyState, ProcessState, ReceiverState, ReplicationFault, SqlMessage, SqlRole, SqlServer,
-    message::SqlMessageBody,
+    message::{SqlMessageBody, StandbyReport},
     policy::{AdminOrder, SemiSyncMode},
 };
 use crate::{
@@ -88,6 +88,11 @@ pub(crate) fn brings_new_data(
     })
 }
 
+fn standby_report(message: &NetworkMessage) -> Option<StandbyReport> {
+    let ProtocolMessage::Sql(contents) = &message.body else { return None };
+    if let SqlMessageBody::Status { report, .. } = contents.body { report } else { None }
+}
+
 impl Simulation {
     /// `None` under another protocol.
     pub(crate) fn sql_server(&self, node: NodeId) -> Option<&SqlServer> {
@@ -138,22 +143,14 @@ impl Simulation {
 
     /// True if this report may let a waiting commit go.
     pub(crate) fn confirms_commit(&self, message: &NetworkMessage) -> bool {
-        let ProtocolMessage::Sql(contents) = &message.body else { return false };
-        let (SqlMessageBody::Status { report: Some(report), .. }, Some(policy)) =
-            (&contents.body, self.settings().sql())
-        else {
-            return false;
-        };
+        let Some((report, policy)) = standby_report(message).zip(self.settings().sql()) else { return false };
         let oldest = self.sql_server(message.to).and_then(|server| server.commits.pending.first());
         oldest.is_some_and(|commit| report.confirmed(policy) >= commit.position)
     }
 
     /// True while a standby's report is on its way that gives its primary a new `replay_lag`.
     pub fn has_lag_report_in_flight(&self) -> bool {
-        let reports_lag = |message: &NetworkMessage| {
-            let ProtocolMessage::Sql(contents) = &message.body else { return false };
-            matches!(contents.body, SqlMessageBody::Status { report: Some(it), .. } if it.lag_since.is_some())
-        };
+        let reports_lag = |message| standby_report(message).is_some_and(|report| report.lag_since.is_some());
         self.settings().sql().is_some() && self.arrivals().any(|(_, message)| reports_lag(message))
     }
 
@@ -188,17 +185,15 @@ impl Simulation {
             policy.is_postgres() && server.takes_writes() && policy.synchronous_standbys() > 0;
         let links = if is_synchronous { server.synchronous_links(policy).0 } else { Vec::new() };
         let last_commit_at = server.replay.last_commit_at.filter(|_| policy.is_postgres());
+        let apply_fault =
+            if let ApplyState::Failed(fault) = server.replay.state { Some(fault) } else { None };
         Some(SqlServerView {
             role: server.role,
             process: server.process,
             follows: server.upstream.primary,
             receiver: server.upstream.state,
             apply: server.replay.state,
-            fault: if let ApplyState::Failed(fault) = server.replay.state {
-                Some(fault)
-            } else {
-                server.upstream.fault
-            },
+            fault: apply_fault.or(server.upstream.fault),
             received,
             applied,
             hidden: hidden.map(|version| (version.key, version.id)).collect(),

@@ -137,28 +137,23 @@ impl SqlServer {
         }
     }
 
-    pub(super) fn on_accept(
-        &mut self,
-        primary: NodeId,
-        (from, missed): (SqlPosition, u64),
-        ctx: &mut SqlContext,
-    ) {
+    pub(super) fn on_accept(&mut self, from: NodeId, start: SqlPosition, missed: u64, ctx: &mut SqlContext) {
         if self.upstream.state != ReceiverState::Connecting {
             return;
         }
         (self.upstream.state, self.upstream.since) = (ReceiverState::Streaming, ctx.now);
         self.upstream.fault = None;
-        if from < self.log.end() {
+        if start < self.log.end() {
             // An old primary of MariaDB keeps the rows of its extra transactions.
             self.close_links(ctx);
-            self.log.truncate(from);
-            (self.stored, self.replay.applied) = (from, from);
+            self.log.truncate(start);
+            (self.stored, self.replay.applied) = (start, start);
             self.replay.backlog.clear();
             if ctx.policy.mariadb.rejoin == RejoinMode::GtidStrictMode {
                 self.replay.state = ApplyState::Ahead;
             }
         }
-        ctx.emit(SqlEvent::Connected { primary, missed });
+        ctx.emit(SqlEvent::Connected { primary: from, missed });
         self.schedule_upstream_check(ctx);
         self.send_status(None, ctx);
     }

@@ -94,7 +94,7 @@ pub(super) enum CommitStage {
 }
 
 /// A connection, as the sending server knows it.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct StandbyLink {
     pub(super) standby: NodeId,
     pub(super) connection: u64,
@@ -124,18 +124,13 @@ impl StandbyLink {
             standby,
             connection,
             sent: from,
-            packets_sent: 0,
-            unacknowledged: VecDeque::new(),
-            retries: 0,
             retry_at: now,
             check_at: now,
             last_sent: now,
             last_heard: now,
             report: StandbyReport { received: from, ..StandbyReport::default() },
             catch_up_to: from,
-            replay_lag: None,
-            blocked_since: None,
-            successor: None,
+            ..Self::default()
         }
     }
 
@@ -145,7 +140,7 @@ impl StandbyLink {
 }
 
 /// A standby's connection, as it knows it itself.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct UpstreamLink {
     /// The server that it is configured to follow.
     pub(super) primary: Option<NodeId>,
@@ -161,9 +156,10 @@ pub(super) struct UpstreamLink {
     pub(super) needs: Option<CopyKind>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum ReceiverState {
     /// It follows nobody, or has given up.
+    #[default]
     Idle,
     /// An administrator has stopped it.
     Paused,
@@ -261,13 +257,8 @@ impl SqlServer {
             links: others().filter(|_| is_primary).map(link).collect(),
             upstream: UpstreamLink {
                 primary: (!is_primary).then_some(primary),
-                connection: 0,
                 state: if is_primary { ReceiverState::Idle } else { ReceiverState::Streaming },
-                since: now,
-                check_at: now,
-                last_packet: 0,
-                fault: None,
-                needs: None,
+                ..UpstreamLink::default()
             },
             replay: ReplayState::default(),
             waiting: Vec::new(),

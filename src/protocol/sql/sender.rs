@@ -39,37 +39,32 @@ impl SqlServer {
         self.links.iter().position(|link| link.standby == standby)
     }
 
-    /// A standby asks for the log after its own.
-    pub(super) fn on_connect(
-        &mut self,
-        (from, connection): (NodeId, u64),
-        log: &LogHistory,
-        ctx: &mut SqlContext,
-    ) {
+    /// A standby asks for the log after its own. `number` is that of its new connection.
+    pub(super) fn on_connect(&mut self, from: NodeId, number: u64, log: &LogHistory, ctx: &mut SqlContext) {
         let index = self.link_index(from);
-        if index.is_some_and(|index| self.links[index].connection >= connection) {
+        if index.is_some_and(|index| self.links[index].connection >= number) {
             // The standby has repeated its request before the answer came.
             return;
         }
         let common = log.common_prefix(self.log.history());
         let is_behind_asker = self.role != SqlRole::Primary && common == self.log.end() && common < log.end;
         if !self.is_running() || is_behind_asker || self.upstream.needs.is_some() {
-            return self.send(from, connection, Body::CloseByPrimary, ctx);
+            return self.send(from, number, Body::CloseByPrimary, ctx);
         }
         // An old primary of MariaDB asks only for what it has not applied as a replica (MariaDB 31).
         let ignores_own_writes = !ctx.policy.is_postgres()
             && ctx.policy.mariadb.rejoin != RejoinMode::CurrentPos
             && log.last_timeline().primary == from;
         if common < log.end && !ignores_own_writes {
-            return self.send(from, connection, Body::Refuse(ReplicationFault::Diverged), ctx);
+            return self.send(from, number, Body::Refuse(ReplicationFault::Diverged), ctx);
         } else if common < self.log.start() {
-            return self.send(from, connection, Body::Refuse(ReplicationFault::LogRemoved), ctx);
+            return self.send(from, number, Body::Refuse(ReplicationFault::LogRemoved), ctx);
         }
         let missed = self.served_end(ctx).writes.saturating_sub(common.writes);
-        self.send(from, connection, Body::Accept { from: common, missed }, ctx);
-        let Some(index) = index else { return self.open_link((from, connection), common, ctx) };
+        self.send(from, number, Body::Accept { from: common, missed }, ctx);
+        let Some(index) = index else { return self.open_link((from, number), common, ctx) };
         let old = &mut self.links[index];
-        old.successor = Some((connection, common));
+        old.successor = Some((number, common));
         // MariaDB first waits for the thread of the old connection (MariaDB 5, 6).
         let is_semi_sync = ctx.policy.semi_sync != SemiSyncMode::Off;
         if old.blocked_since.is_none() && !(is_semi_sync && old.retries > 0) {
