@@ -22,8 +22,8 @@ pub use crate::protocol::{
     },
     primary::policy::{
         DisconnectedReads, FailoverMode, MonitorRules, NonPrimaryWrites, PrimaryAccess, PrimaryPolicy,
-        ReadConcern, ReadConsistency, ReadPreference, RegionPolicy, RegionReplication, ReplicaSet,
-        ReplicaWait, SingleWriteRegion, StalenessBound, majority,
+        ReadConcern, ReadConsistency, ReadPreference, RegionPolicy, ReplicaSet, ReplicaWait,
+        SingleWriteRegion, StalenessBound, majority,
     },
     sql::policy::{
         AdminOrder, AdminTask, SemiSyncMode, SqlDialect, SqlPolicy, StandbyNames, SynchronousCommit,
@@ -44,7 +44,7 @@ pub use node_fault::{NodeFault, NodeFaultInfo, NodeStatus};
 pub use operation_kind::OperationKind;
 pub use promotion::PromotionMethod;
 pub use protocol::{
-    policy::{Durability, ProtocolPolicy, SettingGroup},
+    policy::{Durability, ErrorText, ProtocolPolicy, SettingGroup},
     protocol_options::{EnumOption, Protocol, ProtocolOption, ProtocolOptions},
 };
 pub use settings::{ClusterSettings, ReplicationFactor, SettingChange, WritePropagation};

@@ -59,8 +59,8 @@ impl Protocol {
             return by_level;
         }
         // WAIT follows a write that has succeeded.
-        let asks_one = self.has_single_responder()
-            && (operation.action == KeyOperation::Read || operation.wait.is_some());
+        let asks_one =
+            self.has_primary() && (operation.action == KeyOperation::Read || operation.wait.is_some());
         if asks_one { 1 } else { self.write_quorum(node).unwrap_or(by_level) }
     }
 

@@ -6,8 +6,8 @@ use std::{collections::BTreeMap, sync::Arc};
 use laggard::{
     action::{
         CausalContext, ClientOperation, Command, ConsistencyLevel, FailoverMode, HealTarget, KeyOperation,
-        NodeFault, PrimaryPolicy, Protocol, ReadConsistency, RegionPolicy, RegionReplication, ReplicaSet,
-        SingleWriteRegion, StalenessBound, WritePrecondition,
+        NodeFault, PrimaryPolicy, Protocol, ReadConsistency, RegionPolicy, ReplicaSet, SingleWriteRegion,
+        StalenessBound, WritePrecondition,
     },
     base::{ClientId, KeyId, NodeId, OperationId, Probability, Seed, SimDuration, WriteId},
     check::Ledger,
@@ -53,14 +53,9 @@ fn any_table(dice: &mut Dice<'_>, level: Option<ReadConsistency>) -> Scenario {
     policy.failover = FailoverMode::Members { timeout: SimDuration::millis([10_000, 2_000][dice.below(2)]) };
     policy.backlog = [1 << 20, 300][dice.below(2)];
     let writes = dice.below(regions);
-    let between = match level {
-        None => RegionReplication::Async,
-        Some(level) => {
-            RegionReplication::OneLog(SingleWriteRegion { write_region: writes, level, bound: BOUND })
-        }
-    };
+    let one_log = level.map(|level| SingleWriteRegion { write_region: writes, level, bound: BOUND });
     let names = (0..regions).map(|region| format!("r{region}").into()).collect();
-    policy.regions = Some(RegionPolicy { names, replication: between });
+    policy.regions = Some(RegionPolicy { names, one_log });
     scenario.settings.conflicts =
         if level.is_some() { ConflictResolution::LogOrder } else { ConflictResolution::LastWriteWins };
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));

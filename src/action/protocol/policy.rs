@@ -9,6 +9,9 @@ use crate::{
     data::ConflictResolution,
 };
 
+/// The message of an error in a preset, and its help.
+pub type ErrorText = (&'static str, &'static str);
+
 /// The rules of one protocol. The defaults are those of protocols with one order of writes.
 pub trait ProtocolPolicy {
     fn as_policy(&self) -> &(dyn ProtocolPolicy + 'static)
@@ -57,26 +60,22 @@ pub trait ProtocolPolicy {
     }
 
     /// The error and help for a preset that has `level` for `operation` (`None`: for both); `None` if that is allowed.
-    fn level_error(
-        &self,
-        _level: ConsistencyLevel,
-        _operation: Option<OperationKind>,
-    ) -> Option<(&'static str, &'static str)> {
+    fn level_error(&self, _level: ConsistencyLevel, _operation: Option<OperationKind>) -> Option<ErrorText> {
         None
     }
 
     /// The error and help for a script with a setting that this protocol lacks; `None` if they depend on the setting.
-    fn settings_error(&self) -> Option<(&'static str, &'static str)> {
+    fn settings_error(&self) -> Option<ErrorText> {
         None
     }
 
     /// Why this way to promote a replica is impossible here, and what to write instead.
-    fn promotion_error(&self, _how: PromotionMethod) -> Option<(&'static str, &'static str)> {
+    fn promotion_error(&self, _how: PromotionMethod) -> Option<ErrorText> {
         None
     }
 
-    /// True if a client waits for one replica only.
-    fn has_single_responder(&self) -> bool {
+    /// True if one primary orders the writes and answers for them, and may lose its role without knowing it.
+    fn has_primary(&self) -> bool {
         false
     }
 
@@ -87,7 +86,7 @@ pub trait ProtocolPolicy {
 
     /// True if two replicas may take themselves for the leader.
     fn can_split_brain(&self) -> bool {
-        false
+        self.has_primary()
     }
 
     /// How long a connection on which writes are streamed outlives a cut; `None` where each message is sent once.
@@ -107,7 +106,7 @@ pub trait ProtocolPolicy {
 
     /// True if a replica can judge the condition of a conditional write.
     fn has_conditional_writes(&self) -> bool {
-        false
+        self.has_primary()
     }
 
     /// What of a replica's data outlives a crash.

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    action::{ConsistencyLevel, OperationKind, ProtocolPolicy, SettingGroup},
+    action::{ConsistencyLevel, ErrorText, OperationKind, ProtocolPolicy, SettingGroup},
     base::SimDuration,
 };
 
@@ -49,16 +49,12 @@ impl ProtocolPolicy for ChainPolicy {
         SimDuration(self.timeout.0.saturating_mul(2))
     }
 
-    fn level_error(
-        &self,
-        _level: ConsistencyLevel,
-        _operation: Option<OperationKind>,
-    ) -> Option<(&'static str, &'static str)> {
+    fn level_error(&self, _level: ConsistencyLevel, _operation: Option<OperationKind>) -> Option<ErrorText> {
         let help = "remove it: every write passes all replicas, and the tail answers every read";
         Some(("in a chain there are no levels", help))
     }
 
-    fn settings_error(&self) -> Option<(&'static str, &'static str)> {
+    fn settings_error(&self) -> Option<ErrorText> {
         let help = "only `timeout`, `latency_percent` and what concerns links and clients can be set";
         Some(("a chain has no such setting: every write passes all, and the tail answers", help))
     }

@@ -36,7 +36,7 @@ impl DerefMut for MemberContext<'_, '_, '_> {
     }
 }
 
-impl<'a> MemberContext<'_, '_, 'a> {
+impl MemberContext<'_, '_, '_> {
     pub(super) fn send(&mut self, to: NodeId, message: ReplicaSetMessage) {
         if to == self.me {
             self.local_messages.push_back(message);
@@ -63,14 +63,14 @@ impl<'a> MemberContext<'_, '_, 'a> {
 
     /// The rules of the regions if they share one log; `None` if each accepts writes, or if there are no
     /// regions.
-    pub(super) fn one_log(&self) -> Option<&'a SingleWriteRegion> {
-        self.policy.regions.as_ref()?.one_log()
+    pub(super) fn one_log(&self) -> Option<SingleWriteRegion> {
+        self.policy.regions.as_ref()?.one_log
     }
 
     /// True if every region accepts writes. Then stamps decide between them, and a leader confirms its role
     /// before a strong read.
     pub(super) fn uses_timestamps(&self) -> bool {
-        self.policy.regions.as_ref().is_some_and(|regions| regions.one_log().is_none())
+        self.policy.regions.as_ref().is_some_and(|regions| regions.one_log.is_none())
     }
 
     /// True if region `home` sends `version` to others: with one log every write, otherwise those that it

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     action::{
-        ConsistencyLevel, Durability, LevelError, OperationKind, PromotionMethod, ProtocolPolicy,
+        ConsistencyLevel, Durability, ErrorText, LevelError, OperationKind, PromotionMethod, ProtocolPolicy,
         SettingGroup,
     },
     base::{NodeId, SimDuration},
@@ -14,9 +14,7 @@ use crate::{
 
 mod regions;
 
-pub use regions::{
-    ReadConsistency, RegionPolicy, RegionReplication, SingleWriteRegion, StalenessBound, majority,
-};
+pub use regions::{ReadConsistency, RegionPolicy, SingleWriteRegion, StalenessBound, majority};
 
 /// The default is Redis out of the box, with two exceptions: a crash loses nothing, and a member forwards a
 /// request that only the primary may serve.
@@ -213,10 +211,7 @@ impl PrimaryPolicy {
     }
 
     pub fn monitors(&self) -> Option<&MonitorRules> {
-        match &self.failover {
-            FailoverMode::Monitors(monitors) => Some(monitors),
-            FailoverMode::Manual | FailoverMode::Members { .. } => None,
-        }
+        if let FailoverMode::Monitors(monitors) = &self.failover { Some(monitors) } else { None }
     }
 }
 
@@ -228,15 +223,13 @@ impl ProtocolPolicy for PrimaryPolicy {
     fn failover_description(&self) -> Option<(&'static str, String)> {
         Some(match &self.failover {
             FailoverMode::Manual => ("by hand", "nobody promotes a replica but you (F)".into()),
-            FailoverMode::Monitors(monitors) => (
-                "monitors",
-                format!(
-                    "after {} of silence {} of {} monitors may promote a replica",
-                    monitors.down_after,
-                    monitors.required_votes(),
-                    monitors.nodes.len()
-                ),
-            ),
+            FailoverMode::Monitors(rules) => {
+                let (time, votes, all) = (rules.down_after, rules.required_votes(), rules.nodes.len());
+                (
+                    "monitors",
+                    format!("after {time} of silence {votes} of {all} monitors may promote a replica"),
+                )
+            }
             FailoverMode::Members { timeout } => (
                 "election",
                 format!("after {timeout} without a {} the members elect one by majority", self.leader_name()),
@@ -254,7 +247,7 @@ impl ProtocolPolicy for PrimaryPolicy {
     }
 
     fn conflicts(&self) -> Option<ConflictResolution> {
-        let one_order = self.regions.as_ref().is_none_or(|regions| regions.one_log().is_some());
+        let one_order = self.regions.as_ref().is_none_or(|regions| regions.one_log.is_some());
         Some(if one_order { ConflictResolution::LogOrder } else { ConflictResolution::LastWriteWins })
     }
 
@@ -265,18 +258,14 @@ impl ProtocolPolicy for PrimaryPolicy {
             return Err(LevelError::WritesByMajority);
         }
         let level = level.freshness().ok_or(LevelError::FreshnessOnly)?;
-        match regions.one_log() {
+        match regions.one_log {
             _ if regions.allows(level) => Ok(()),
             Some(log) => Err(LevelError::StrongerThanAccount(log.level)),
             None => Err(LevelError::NoSuchLevel(level)),
         }
     }
 
-    fn level_error(
-        &self,
-        level: ConsistencyLevel,
-        operation: Option<OperationKind>,
-    ) -> Option<(&'static str, &'static str)> {
+    fn level_error(&self, level: ConsistencyLevel, operation: Option<OperationKind>) -> Option<ErrorText> {
         let is_read_concern = matches!(level, ConsistencyLevel::One | ConsistencyLevel::Majority);
         let help =
             "write `majority` to read only what a majority has, or `one`; `reads_from` says who answers";
@@ -284,7 +273,7 @@ impl ProtocolPolicy for PrimaryPolicy {
         (operation == Some(OperationKind::Read) && !is_read_concern).then_some(problem)
     }
 
-    fn promotion_error(&self, how: PromotionMethod) -> Option<(&'static str, &'static str)> {
+    fn promotion_error(&self, how: PromotionMethod) -> Option<ErrorText> {
         match (how, &self.failover) {
             (PromotionMethod::Sentinel, FailoverMode::Manual | FailoverMode::Members { .. }) => {
                 Some(("no monitors watch here", "write `by: hand`, or set `failover`"))
@@ -296,30 +285,22 @@ impl ProtocolPolicy for PrimaryPolicy {
         }
     }
 
-    fn has_single_responder(&self) -> bool {
+    fn has_primary(&self) -> bool {
         true
     }
 
     /// With one log, a majority of the write region.
     fn write_quorum(&self, node: NodeId) -> Option<u16> {
-        let log = self.regions.as_ref()?.one_log();
+        let log = self.regions.as_ref()?.one_log;
         let region = log.map(|log| &self.groups[log.write_region]).or_else(|| self.group_of(node));
         let members = region.map_or(1, |group| group.members.len());
         Some(u16::try_from(majority(members)).unwrap_or(u16::MAX))
-    }
-
-    fn can_split_brain(&self) -> bool {
-        true
     }
 
     /// Members that elect their primary close a connection as soon as they believe the other end down.
     fn connection_timeout(&self) -> Option<SimDuration> {
         let elects = matches!(self.failover, FailoverMode::Members { .. }) || self.regions.is_some();
         (!elects).then_some(Self::CONNECTION_TIMEOUT)
-    }
-
-    fn has_conditional_writes(&self) -> bool {
-        true
     }
 
     fn durability(&self) -> Durability {
@@ -349,6 +330,6 @@ impl MonitorRules {
 
     /// The votes that a failover needs: a majority of all monitors, and never fewer than the quorum.
     pub fn required_votes(&self) -> usize {
-        (self.nodes.len() / 2 + 1).max(usize::from(self.quorum))
+        majority(self.nodes.len()).max(usize::from(self.quorum))
     }
 }

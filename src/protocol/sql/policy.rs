@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    action::{ConsistencyLevel, OperationKind, PromotionMethod, ProtocolPolicy, SettingGroup},
+    action::{ConsistencyLevel, ErrorText, OperationKind, PromotionMethod, ProtocolPolicy, SettingGroup},
     base::{NodeId, SimDuration},
     net::LatencyDistribution,
     protocol::primary::policy::{ReadPreference, ReplicaSet},
@@ -254,7 +254,7 @@ impl SqlPolicy {
     }
 
     /// Why `task` is impossible with these settings, and what to do instead.
-    pub fn task_error(&self, task: AdminTask) -> Option<(&'static str, &'static str)> {
+    pub fn task_error(&self, task: AdminTask) -> Option<ErrorText> {
         use AdminTask as Task;
         match task {
             Task::Rewind if !self.is_postgres() => Some(("MariaDB has no rewind", "write `do: copy`")),
@@ -311,11 +311,7 @@ impl ProtocolPolicy for SqlPolicy {
         }
     }
 
-    fn level_error(
-        &self,
-        _level: ConsistencyLevel,
-        _operation: Option<OperationKind>,
-    ) -> Option<(&'static str, &'static str)> {
+    fn level_error(&self, _level: ConsistencyLevel, _operation: Option<OperationKind>) -> Option<ErrorText> {
         let help = if self.is_postgres() {
             "remove it: `synchronous_commit` says what a write waits for, `reads_from` who answers a read"
         } else {
@@ -324,7 +320,7 @@ impl ProtocolPolicy for SqlPolicy {
         Some(("a SQL database has no consistency levels", help))
     }
 
-    fn settings_error(&self) -> Option<(&'static str, &'static str)> {
+    fn settings_error(&self) -> Option<ErrorText> {
         let help = match (self.dialect, self.patroni) {
             (SqlDialect::Mariadb, _) => "it has `apply`, `semi_sync` and `reads_from`",
             (_, Some(_)) => "under Patroni it has `apply`, `synchronous_commit` and `reads_from`",
@@ -333,25 +329,17 @@ impl ProtocolPolicy for SqlPolicy {
         Some(("this database has no such setting", help))
     }
 
-    fn promotion_error(&self, how: PromotionMethod) -> Option<(&'static str, &'static str)> {
+    fn promotion_error(&self, how: PromotionMethod) -> Option<ErrorText> {
         let help = "remove `by`: under Patroni every promotion is a switchover";
         (how != PromotionMethod::Hand).then_some(("a SQL database has one way to promote", help))
     }
 
-    fn has_single_responder(&self) -> bool {
+    fn has_primary(&self) -> bool {
         true
     }
 
     fn write_quorum(&self, _node: NodeId) -> Option<u16> {
         Some(1 + self.synchronous_standbys())
-    }
-
-    fn can_split_brain(&self) -> bool {
-        true
-    }
-
-    fn has_conditional_writes(&self) -> bool {
-        true
     }
 
     fn keeps_requests_while_frozen(&self) -> bool {

@@ -41,8 +41,7 @@ pub(crate) struct PresetResolver<'a> {
     pub(super) sibling_tracking: ConflictResolution,
 }
 
-/// A message and its help.
-pub(crate) type ErrorText = (&'static str, &'static str);
+pub(crate) use crate::action::ErrorText;
 
 /// The section of one protocol.
 pub(crate) trait ProtocolConfig {

@@ -102,7 +102,7 @@ pub(super) fn about_regions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let regions = policy.regions.as_ref()?;
     let home = policy.groups.iter().position(|group| group.members.contains(&ui.selection.replica))?;
     let advisor = RegionAdvisor { policy, regions, snapshot, home };
-    let log = regions.one_log();
+    let log = regions.one_log.as_ref();
     let partition = log.and_then(|log| advisor.about_partition(log)).map(advise);
     partition.or_else(|| advisor.about_stale_region(log)).or_else(|| {
         let log = log.filter(|log| log.write_region != home && is_untouched(snapshot))?;

@@ -226,7 +226,7 @@ fn add_member(fields: &mut FieldWriter<'_, '_>, view: &ReplicaView, snapshot: &S
 /// How its region takes writes. A leader also shows how far it has applied the logs of other regions.
 fn add_region(fields: &mut FieldWriter<'_, '_>, view: &RegionView, role: MemberRole, snapshot: &Snapshot) {
     let Some(regions) = snapshot.view.settings.regions() else { return };
-    let takes = match regions.one_log() {
+    let takes = match regions.one_log {
         None => "takes writes and ships them to the others; the last writer wins".to_owned(),
         Some(log) if *view.name == *regions.names[log.write_region] => {
             "takes all writes; the others apply its log".to_owned()

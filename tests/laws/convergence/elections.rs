@@ -6,7 +6,7 @@ use std::sync::Arc;
 use laggard::{
     action::{
         CausalContext, ClientOperation, Command, FailoverMode, HealTarget, KeyOperation, NodeFault,
-        NonPrimaryWrites, PrimaryPolicy, Protocol, RegionPolicy, RegionReplication, ReplicaSet,
+        NonPrimaryWrites, PrimaryPolicy, Protocol, RegionPolicy, ReplicaSet,
     },
     base::{ClientId, KeyId, NodeId, Probability, Seed, SimDuration},
     data::{ConflictResolution, Value},
@@ -39,7 +39,7 @@ fn members(dice: &mut Dice<'_>, regions: usize) -> Scenario {
         };
         policy.groups = (0..regions).map(group).collect();
         let names = (0..regions).map(|region| format!("r{region}").into()).collect();
-        policy.regions = Some(RegionPolicy { names, replication: RegionReplication::Async });
+        policy.regions = Some(RegionPolicy { names, one_log: None });
         scenario.settings.conflicts = ConflictResolution::LastWriteWins;
     }
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));

@@ -20,16 +20,9 @@ use crate::base::SimDuration;
 pub struct RegionPolicy {
     /// By replica set: the name of its region.
     pub names: Vec<Arc<str>>,
-    pub replication: RegionReplication,
-}
-
-/// How regions keep each other up to date.
-#[derive(Debug, Clone, PartialEq)]
-pub enum RegionReplication {
-    /// Every region takes writes, and the last writer of an item wins (DynamoDB global tables).
-    Async,
-    /// One region takes the writes, and the others apply its log in its order (Cosmos DB).
-    OneLog(SingleWriteRegion),
+    /// One region takes the writes, and the others apply its log in its order (Cosmos DB). `None`: every region
+    /// takes writes, and the last writer of an item wins (DynamoDB global tables).
+    pub one_log: Option<SingleWriteRegion>,
 }
 
 /// A table with one write region.
@@ -81,6 +74,15 @@ impl ReadConsistency {
     pub fn parse(text: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|level| level.name() == text)
     }
+
+    /// How many of a region's `members` a read asks. For levels that promise anything about other clients'
+    /// writes, one of them must belong to any majority (Cosmos DB: 2 of 4). Otherwise one is enough.
+    pub fn replicas_to_read(self, members: usize) -> usize {
+        match self {
+            Self::Strong | Self::Bounded => members + 1 - majority(members),
+            Self::Session | Self::Prefix | Self::Eventual => 1,
+        }
+    }
 }
 
 impl fmt::Display for ReadConsistency {
@@ -98,17 +100,9 @@ impl Default for StalenessBound {
 }
 
 impl RegionPolicy {
-    /// `None` if every region takes writes.
-    pub fn one_log(&self) -> Option<&SingleWriteRegion> {
-        match &self.replication {
-            RegionReplication::Async => None,
-            RegionReplication::OneLog(log) => Some(log),
-        }
-    }
-
     /// True if `region` takes writes of its own clients.
     pub fn accepts_writes(&self, region: usize) -> bool {
-        self.one_log().is_none_or(|log| log.write_region == region)
+        self.one_log.is_none_or(|log| log.write_region == region)
     }
 
     /// True if `region` applies writes that `other` has accepted.
@@ -118,26 +112,15 @@ impl RegionPolicy {
 
     /// The level of a read that names none.
     pub fn default_level(&self) -> ReadConsistency {
-        self.one_log().map_or(ReadConsistency::Eventual, |log| log.level)
+        self.one_log.map_or(ReadConsistency::Eventual, |log| log.level)
     }
 
     /// True if a read may ask for `level`. With one log these are the account's level and weaker ones,
     /// otherwise strong and eventual.
     pub fn allows(&self, level: ReadConsistency) -> bool {
-        match self.one_log() {
+        match self.one_log {
             Some(log) => level >= log.level,
             None => matches!(level, ReadConsistency::Strong | ReadConsistency::Eventual),
-        }
-    }
-}
-
-impl ReadConsistency {
-    /// How many of a region's `members` a read asks. For levels that promise anything about other clients'
-    /// writes, one of them must belong to any majority (Cosmos DB: 2 of 4). Otherwise one is enough.
-    pub fn replicas_to_read(self, members: usize) -> usize {
-        match self {
-            Self::Strong | Self::Bounded => members + 1 - majority(members),
-            Self::Session | Self::Prefix | Self::Eventual => 1,
         }
     }
 }
@@ -163,12 +146,12 @@ mod tests {
     fn only_weaker_levels_may_be_asked_for() {
         let one_log = |level| {
             let log = SingleWriteRegion { write_region: 0, level, bound: StalenessBound::default() };
-            RegionPolicy { names: vec!["us".into()], replication: RegionReplication::OneLog(log) }
+            RegionPolicy { names: vec!["us".into()], one_log: Some(log) }
         };
         assert!(one_log(ReadConsistency::Session).allows(ReadConsistency::Eventual));
         assert!(one_log(ReadConsistency::Session).allows(ReadConsistency::Session));
         assert!(!one_log(ReadConsistency::Session).allows(ReadConsistency::Bounded));
-        let tables = RegionPolicy { names: vec!["us".into()], replication: RegionReplication::Async };
+        let tables = RegionPolicy { names: vec!["us".into()], one_log: None };
         assert!(tables.allows(ReadConsistency::Strong) && tables.allows(ReadConsistency::Eventual));
         assert!(!tables.allows(ReadConsistency::Session));
     }

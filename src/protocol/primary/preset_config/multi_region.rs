@@ -7,7 +7,7 @@ use serde::Deserialize;
 
 use crate::{
     action::{
-        self, ClusterSettings, ConsistencyLevel, FailoverMode, PrimaryPolicy, Protocol, ReadConsistency,
+        ClusterSettings, ConsistencyLevel, FailoverMode, PrimaryPolicy, Protocol, ReadConsistency,
         RegionPolicy, ReplicaSet, SingleWriteRegion, StalenessBound,
     },
     base::{NodeId, SimDuration},
@@ -79,8 +79,8 @@ impl ProtocolConfig for MultiRegionConfig {
             resolver.add_error(&versions.key("versions"), "regions do not tell siblings apart", "remove it");
         }
         let (names, groups) = self.regions_of(resolver, at);
-        let replication = self.between(resolver, &names, &groups, at);
-        let regions = RegionPolicy { names, replication };
+        let one_log = self.one_log(resolver, &names, &groups, at);
+        let regions = RegionPolicy { names, one_log };
         let read = self
             .read
             .map_or(regions.default_level(), |read| offered(&regions, resolver, read, &at.key("read")));
@@ -107,7 +107,7 @@ impl ProtocolConfig for MultiRegionConfig {
 
     fn changes(now: &ClusterSettings, _replicas: usize, inside: &str) -> Option<Vec<PresetChange>> {
         let mut change = PresetChange::new("levels=strong", "strong reads");
-        if now.regions()?.one_log().is_some() {
+        if now.regions()?.one_log.is_some() {
             // A read may not ask for more than the account's level.
             change.set.insert(0, format!("{inside}.level=strong"));
         }
@@ -142,20 +142,21 @@ impl MultiRegionConfig {
             .unzip()
     }
 
-    fn between(
+    /// `None` if every region takes writes.
+    fn one_log(
         &self,
         resolver: &mut PresetResolver<'_>,
         names: &[Arc<str>],
         groups: &[ReplicaSet],
         at: &BorrowedPath<'_>,
-    ) -> action::RegionReplication {
+    ) -> Option<SingleWriteRegion> {
         if self.between != Some(RegionReplicationKind::OneLog) {
             let given = [self.write_region.is_some(), self.level.is_some(), self.bound.is_some()];
             for (key, _) in ["write_region", "level", "bound"].iter().zip(given).filter(|(_, given)| *given) {
                 let message = format!("`{key}` only makes sense with one log");
                 resolver.add_error(&at.key(key), message, "add `between: one_log`, or remove it");
             }
-            return action::RegionReplication::Async;
+            return None;
         }
         let first = groups.iter().position(|group| group.members.contains(&NodeId(0))).unwrap_or(0);
         let write_region = self.write_region.as_ref().map_or(first, |name| {
@@ -181,7 +182,7 @@ impl MultiRegionConfig {
             resolver.add_error(&at.key("versions"), "a bound of 0 versions lets no write through", help);
         }
         resolver.period(bound.time, "a bound", &at.key("time"));
-        action::RegionReplication::OneLog(SingleWriteRegion { write_region, level, bound })
+        Some(SingleWriteRegion { write_region, level, bound })
     }
 }
 
@@ -225,7 +226,7 @@ fn offered(
     if regions.allows(level) {
         return level;
     }
-    if let Some(log) = regions.one_log() {
+    if let Some(log) = regions.one_log {
         let message = format!("`{level}` is stronger than the account's level");
         let help = format!("a read may only ask for less than `{}`: write that for `level`", log.level);
         resolver.add_error(at, message, help);

@@ -36,7 +36,7 @@ impl ReplicaSetMember {
     pub(in super::super) fn read_regional(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
         let Some(regions) = &ctx.policy.regions else { return };
         let (op, level) = (request.op, request.freshness.unwrap_or(regions.default_level()));
-        if level == ReadConsistency::Strong && regions.one_log().is_none() {
+        if level == ReadConsistency::Strong && regions.one_log.is_none() {
             return self.send_to_writer(request, ctx);
         }
         let mut candidates = self.available_members(ctx);
