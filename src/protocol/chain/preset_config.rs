@@ -5,7 +5,7 @@ use crate::{
     action::{ClusterSettings, Protocol},
     scenario::{
         file::VersionVectorConfig,
-        path::BorrowedPath,
+        path::PathRef,
         resolve::{ErrorText, PresetResolver, ProtocolConfig},
     },
 };
@@ -13,9 +13,9 @@ use crate::{
 impl ProtocolConfig for ChainPolicy {
     fn apply_to(
         &self,
-        resolver: &mut PresetResolver<'_>,
+        resolver: &mut PresetResolver,
         _: Option<VersionVectorConfig>,
-        at: &BorrowedPath<'_>,
+        at: PathRef,
     ) -> Option<ErrorText> {
         let timeout = resolver.period(self.timeout, "a timeout", &at.key("timeout"));
         let protocol = Protocol::Chain(Self { timeout });

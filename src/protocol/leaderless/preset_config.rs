@@ -4,8 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     action::{
-        self, ClusterSettings, CoordinatorRule, HintHolder, HintRules, LateRequests, LeaderlessPolicy,
-        Protocol, Quorum, ReadRepair, ReadTargets, SpeculationDelay, TombstoneRules, WritePropagation,
+        ClusterSettings, ConsistencyLevel, CoordinatorRule, FailureDetectorRules, HintHolder, HintRules,
+        LateRequests, LeaderlessPolicy, Protocol, Quorum, ReadRepair, ReadTargets, SpeculationDelay,
+        TombstoneRules, WritePropagation,
     },
     base::SimDuration,
     data::ClockKind,
@@ -16,7 +17,7 @@ use crate::{
             OffKeyword, ReplicationFactorConfig, SpeculativeRetry, VersionVectorConfig, either::either,
             settings::or_off,
         },
-        path::BorrowedPath,
+        path::PathRef,
         resolve::{ErrorText, LevelUsage, PresetResolver, ProtocolConfig},
     },
 };
@@ -72,7 +73,7 @@ pub struct LeaderlessConfig {
 }
 
 or_off!(
-    FailureDetectorOrOff(action::FailureDetectorRules),
+    FailureDetectorOrOff(FailureDetectorRules),
     "`off`, or how replicas find out by heartbeats which others are up."
 );
 
@@ -81,9 +82,9 @@ or_off!(TombstonesOrOff(TombstoneRules), "`off` to keep tombstones for ever, or 
 impl ProtocolConfig for LeaderlessConfig {
     fn apply_to(
         &self,
-        resolver: &mut PresetResolver<'_>,
+        resolver: &mut PresetResolver,
         versions: Option<VersionVectorConfig>,
-        at: &BorrowedPath<'_>,
+        at: PathRef,
     ) -> Option<ErrorText> {
         let copies = resolver.replication_factor(self.n.as_ref(), &at.key("n"));
         resolver.settings.set_copies(&copies);
@@ -98,7 +99,7 @@ impl ProtocolConfig for LeaderlessConfig {
         resolver.settings.protocol = Protocol::Leaderless(self.policy(resolver, at));
         resolver.settings.truncate_at = versions.and_then(|versions| resolver.versioning(versions));
         let mut level = |level: Option<ConsistencyLevelConfig>, used, key| match level {
-            None | Some(ConsistencyLevelConfig::Count(1)) => action::ConsistencyLevel::One,
+            None | Some(ConsistencyLevelConfig::Count(1)) => ConsistencyLevel::One,
             Some(level) => resolver.level(level, used, &at.key(key)),
         };
         let (write, read) =
@@ -110,38 +111,31 @@ impl ProtocolConfig for LeaderlessConfig {
 
     fn changes(now: &ClusterSettings, replicas: usize, inside: &str) -> Option<Vec<PresetChange>> {
         let rules = now.leaderless()?;
-        let own = |setting: &str| format!("{inside}.{setting}");
+        let own = |set: &str, words: &str| PresetChange::new(format!("{inside}.{set}"), words);
+        let cluster = |set: &str, words: &str| PresetChange::new(format!("cluster.{set}"), words);
         let fewer = usize::from(now.copies) < replicas && now.per_zone.is_empty();
         let changes = [
-            (true, "levels=quorum".into(), "reads and writes at QUORUM"),
-            (true, "levels=all".into(), "reads and writes at ALL"),
-            (now.clocks == ClockKind::Physical, "cluster.clocks=hlc".into(), "hybrid logical clocks"),
-            (
-                now.conflicts.uses_timestamps(),
-                "cluster.conflicts=siblings".into(),
-                "siblings instead of last write wins",
-            ),
-            (rules.read_repair == ReadRepair::Off, own("read_repair=blocking"), "read repair"),
-            (
-                rules.hints.is_none(),
-                own("hints={replay_every: 1s}"),
-                "hinted handoff (looked after every second)",
-            ),
-            (now.anti_entropy.is_none(), own("anti_entropy={every: 1s}"), "anti-entropy every second"),
-            (rules.quorum == Quorum::Sloppy, own("sloppy=false"), "strict quorums"),
-            (
-                rules.tombstones.is_some(),
-                own("tombstones.gc_grace=10d"),
-                "a grace for tombstones of ten days",
-            ),
-            (fewer, own(&format!("n={replicas}")), "a copy on every replica"),
+            Some(PresetChange::new("levels=quorum", "reads and writes at QUORUM")),
+            Some(PresetChange::new("levels=all", "reads and writes at ALL")),
+            (now.clocks == ClockKind::Physical).then(|| cluster("clocks=hlc", "hybrid logical clocks")),
+            now.conflicts
+                .uses_timestamps()
+                .then(|| cluster("conflicts=siblings", "siblings instead of last write wins")),
+            (rules.read_repair == ReadRepair::Off).then(|| own("read_repair=blocking", "read repair")),
+            rules
+                .hints
+                .is_none()
+                .then(|| own("hints={replay_every: 1s}", "hinted handoff (looked after every second)")),
+            now.anti_entropy.is_none().then(|| own("anti_entropy={every: 1s}", "anti-entropy every second")),
+            (rules.quorum == Quorum::Sloppy).then(|| own("sloppy=false", "strict quorums")),
+            rules.tombstones.map(|_| own("tombstones.gc_grace=10d", "a grace for tombstones of ten days")),
+            fewer.then(|| own(&format!("n={replicas}"), "a copy on every replica")),
+            repair_in_time(now, rules).map(|every| {
+                let set = format!("anti_entropy={{every: {}ms}}", every.0 / 1_000_000);
+                own(&set, &format!("a repair within the grace of tombstones, every {every}"))
+            }),
         ];
-        let differs = changes.into_iter().filter(|(differs, ..)| *differs);
-        let repair = repair_in_time(now, rules).map(|every| {
-            let set = format!("anti_entropy={{every: {}ms}}", every.0 / 1_000_000);
-            PresetChange::new(own(&set), format!("a repair within the grace of tombstones, every {every}"))
-        });
-        Some(differs.map(|(_, set, words)| PresetChange::new(set, words)).chain(repair).collect())
+        Some(changes.into_iter().flatten().collect())
     }
 }
 
@@ -155,7 +149,7 @@ fn repair_in_time(now: &ClusterSettings, rules: &LeaderlessPolicy) -> Option<Sim
 }
 
 impl LeaderlessConfig {
-    fn policy(&self, resolver: &mut PresetResolver<'_>, at: &BorrowedPath<'_>) -> LeaderlessPolicy {
+    fn policy(&self, resolver: &mut PresetResolver, at: PathRef) -> LeaderlessPolicy {
         let mut pause = |pause: SimDuration, key| resolver.period(pause, "a period", &at.key(key));
         let retransmit = self.retransmit.and_then(|it| it.0).map(|after| pause(after, "retransmit"));
         let speculative = self.speculative.and_then(|it| it.0).map(|it| match it {
@@ -184,11 +178,7 @@ impl LeaderlessConfig {
         }
     }
 
-    fn failure_detector(
-        &self,
-        resolver: &mut PresetResolver<'_>,
-        at: &BorrowedPath<'_>,
-    ) -> Option<action::FailureDetectorRules> {
+    fn failure_detector(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<FailureDetectorRules> {
         let Some(FailureDetectorOrOff::On(detector)) = self.failure_detector else { return None };
         let gossip_every = resolver.period(detector.gossip_every, "a period", &at.key("gossip_every"));
         let at = at.key("timeout");
@@ -200,7 +190,7 @@ impl LeaderlessConfig {
         Some(detector)
     }
 
-    fn tombstones(&self, resolver: &mut PresetResolver<'_>, at: &BorrowedPath<'_>) -> Option<TombstoneRules> {
+    fn tombstones(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<TombstoneRules> {
         let Some(TombstonesOrOff::On(rules)) = self.tombstones else { return None };
         resolver.span(rules.gc_grace, &at.key("gc_grace"));
         resolver.period(rules.compact_every, "a period", &at.key("compact_every"));

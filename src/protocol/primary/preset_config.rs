@@ -7,13 +7,13 @@ use serde::Deserialize;
 use crate::{
     action::{
         self, ClusterSettings, ConsistencyLevel, DisconnectedReads, Durability, FailoverMode, MonitorRules,
-        NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern, ReadPreference, ReplicaSet,
+        NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern, ReadPreference,
     },
     base::{NodeId, SimDuration},
     scenario::{
         PresetChange,
         file::{ByteSize, DurabilityConfig, ElectionConfig, OffKeyword, VersionVectorConfig, either::either},
-        path::BorrowedPath,
+        path::PathRef,
         problem::quoted,
         resolve::{ErrorText, PresetResolver, ProtocolConfig},
     },
@@ -126,9 +126,9 @@ pub struct MonitorConfig {
 impl ProtocolConfig for PrimaryConfig {
     fn apply_to(
         &self,
-        resolver: &mut PresetResolver<'_>,
+        resolver: &mut PresetResolver,
         _: Option<VersionVectorConfig>,
-        at: &BorrowedPath<'_>,
+        at: PathRef,
     ) -> Option<ErrorText> {
         let copies = resolver.replica_count();
         let write = match self.acks {
@@ -155,33 +155,27 @@ impl ProtocolConfig for PrimaryConfig {
 
     fn changes(now: &ClusterSettings, replicas: usize, inside: &str) -> Option<Vec<PresetChange>> {
         let policy = now.primary().filter(|policy| policy.regions.is_none())?;
-        let change = |set: &str, words: &str| PresetChange::new(format!("{inside}.{set}"), words);
+        let own = |set: &str, words: &str| PresetChange::new(format!("{inside}.{set}"), words);
         let replicas_answer = policy.reads_from == ReadPreference::Any;
-        let all = format!("acks={}", replicas - 1);
-        let changes = [
-            (true, "acks=majority", "writes acknowledged by a majority"),
-            (replicas > 2, &all, "writes acknowledged by every replica"),
-            (policy.min_replicas == 0, "min_replicas=1", "writes only while a replica follows"),
-            (replicas_answer, "reads_from=primary", "reads from the primary only"),
-            (
-                replicas_answer && policy.cut_off == DisconnectedReads::Answer,
-                "cut_off=refuse",
-                "no reads from a replica without a primary",
-            ),
-            (policy.durability != Durability::Journal, "durability=journal", "a journal on disk"),
-            (policy.sync_delay > SimDuration::ZERO, "sync_delay=0s", "a full copy without delay"),
-        ];
-        let differs = changes.into_iter().filter(|(differs, ..)| *differs);
-        let mut changes: Vec<PresetChange> = differs.map(|(_, set, words)| change(set, words)).collect();
         // One late acknowledgement must not stop the writes.
         let lag = SimDuration(policy.ack_every.0.saturating_mul(2));
-        if policy.min_replicas > 0 && lag < policy.max_lag {
-            let lag = duration_text(lag);
-            changes
-                .push(change(&format!("max_lag={lag}"), &format!("no writes after {lag} without a replica")));
-        }
-        changes.extend(failover_changes(&policy.failover).iter().map(|(set, words)| change(set, words)));
-        Some(changes)
+        let (all, time) = (format!("acks={}", replicas - 1), duration_text(lag));
+        let changes = [
+            Some(own("acks=majority", "writes acknowledged by a majority")),
+            (replicas > 2).then(|| own(&all, "writes acknowledged by every replica")),
+            (policy.min_replicas == 0).then(|| own("min_replicas=1", "writes only while a replica follows")),
+            replicas_answer.then(|| own("reads_from=primary", "reads from the primary only")),
+            (replicas_answer && policy.cut_off == DisconnectedReads::Answer)
+                .then(|| own("cut_off=refuse", "no reads from a replica without a primary")),
+            (policy.durability != Durability::Journal)
+                .then(|| own("durability=journal", "a journal on disk")),
+            (policy.sync_delay.0 > 0).then(|| own("sync_delay=0s", "a full copy without delay")),
+            (policy.min_replicas > 0 && lag < policy.max_lag).then(|| {
+                own(&format!("max_lag={time}"), &format!("no writes after {time} without a replica"))
+            }),
+        ];
+        let failovers = failover_changes(&policy.failover).into_iter().map(|(set, words)| own(&set, &words));
+        Some(changes.into_iter().flatten().chain(failovers).collect())
     }
 }
 
@@ -207,22 +201,18 @@ fn duration_text(span: SimDuration) -> String {
 }
 
 impl PrimaryConfig {
-    fn policy(&self, resolver: &mut PresetResolver<'_>, at: &BorrowedPath<'_>) -> PrimaryPolicy {
+    fn policy(&self, resolver: &mut PresetResolver, at: PathRef) -> PrimaryPolicy {
         let others = resolver.replica_count() - 1;
-        let usual = PrimaryPolicy::of(resolver.replicas.list().len());
-        let first = self.at.as_ref().map_or(NodeId(0), |name| resolver.node(name, &at.key("at")));
-        let mut period = |written: Option<SimDuration>, usual, what, key| {
-            written.map_or(usual, |period| resolver.period(period, what, &at.key(key)))
-        };
+        let mut usual = PrimaryPolicy::of(resolver.replicas.list().len());
+        if let Some(name) = &self.at {
+            usual.groups[0].initial_primary = resolver.node(name, &at.key("at"));
+        }
+        let ack_every = self.ack_every.unwrap_or(usual.ack_every);
+        let sync_duration = self.sync_duration.unwrap_or(usual.sync_duration);
         PrimaryPolicy {
-            groups: usual
-                .groups
-                .into_iter()
-                .map(|group| ReplicaSet { initial_primary: first, ..group })
-                .collect(),
             backlog: self.backlog.map_or(usual.backlog, |size| size.0),
-            ack_every: period(self.ack_every, usual.ack_every, "a period", "ack_every"),
-            max_lag: period(self.max_lag, usual.max_lag, "a lag", "max_lag"),
+            ack_every: resolver.period(ack_every, "a period", &at.key("ack_every")),
+            max_lag: resolver.period(self.max_lag.unwrap_or(usual.max_lag), "a lag", &at.key("max_lag")),
             min_replicas: resolver.count_up_to(
                 self.min_replicas,
                 others,
@@ -230,12 +220,8 @@ impl PrimaryConfig {
                 &at.key("min_replicas"),
             ),
             cut_off: self.cut_off.unwrap_or(usual.cut_off),
-            sync_delay: self
-                .sync_delay
-                .map_or(usual.sync_delay, |it| resolver.span(it, &at.key("sync_delay"))),
-            sync_duration: self
-                .sync_duration
-                .map_or(usual.sync_duration, |it| resolver.span(it, &at.key("sync_duration"))),
+            sync_delay: resolver.span(self.sync_delay.unwrap_or(usual.sync_delay), &at.key("sync_delay")),
+            sync_duration: resolver.span(sync_duration, &at.key("sync_duration")),
             reads_from: self.reads_from.unwrap_or(usual.reads_from),
             writes_elsewhere: self.writes_elsewhere.unwrap_or(usual.writes_elsewhere),
             access: self.access.unwrap_or(usual.access),
@@ -244,23 +230,16 @@ impl PrimaryConfig {
                 (Some(MonitorsOrOff::On(watch)), _) => {
                     FailoverMode::Monitors(watch.monitors(resolver, &at.key("failover")))
                 }
-                (Some(MonitorsOrOff::Off(_)) | None, Some(election)) => {
-                    resolver.election(election, &at.key("election"))
-                }
-                (Some(MonitorsOrOff::Off(_)) | None, None) => FailoverMode::Manual,
+                (_, Some(election)) => resolver.election(election, &at.key("election")),
+                (_, None) => FailoverMode::Manual,
             },
             pre_vote: self.election.is_none_or(ElectionConfig::has_pre_vote),
-            regions: None,
             durability: resolver.durability(self.durability, &at.key("durability")),
+            ..usual
         }
     }
 
-    fn priorities(
-        &self,
-        resolver: &mut PresetResolver<'_>,
-        mut usual: Vec<u16>,
-        at: &BorrowedPath<'_>,
-    ) -> Vec<u16> {
+    fn priorities(&self, resolver: &mut PresetResolver, mut usual: Vec<u16>, at: PathRef) -> Vec<u16> {
         for (name, priority) in &self.priorities {
             let at = at.key(name);
             let Some(node) = resolver.replicas.find(name) else {
@@ -277,9 +256,8 @@ impl PrimaryConfig {
 }
 
 impl MonitorConfig {
-    fn monitors(&self, resolver: &mut PresetResolver<'_>, at: &BorrowedPath<'_>) -> MonitorRules {
-        let down_after =
-            self.after.map_or(DOWN_AFTER, |after| resolver.period(after, "a time", &at.key("after")));
+    fn monitors(&self, resolver: &mut PresetResolver, at: PathRef) -> MonitorRules {
+        let down_after = resolver.period(self.after.unwrap_or(DOWN_AFTER), "a time", &at.key("after"));
         let nodes = match &self.monitors {
             None => (0..resolver.replicas.list().len()).map(NodeId::at).collect(),
             Some(names) => places(names, resolver, &at.key("monitors")),
@@ -295,7 +273,7 @@ impl MonitorConfig {
     }
 }
 
-fn places(names: &[String], resolver: &mut PresetResolver<'_>, at: &BorrowedPath<'_>) -> Vec<NodeId> {
+fn places(names: &[String], resolver: &mut PresetResolver, at: PathRef) -> Vec<NodeId> {
     let mut places: Vec<NodeId> = Vec::new();
     if names.is_empty() {
         resolver.add_error(at, "nobody watches", "name the replicas beside which a monitor stands");

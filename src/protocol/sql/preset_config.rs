@@ -71,7 +71,7 @@ macro_rules! sql_section {
 
         impl $name {
             /// An asynchronous cluster with the settings of both databases.
-            fn shared_policy(&self, dialect: SqlDialect, resolver: &mut PresetResolver<'_>, at: PathRef) -> SqlPolicy {
+            fn shared_policy(&self, dialect: SqlDialect, resolver: &mut PresetResolver, at: PathRef) -> SqlPolicy {
                 let primary = self.at.as_ref().map_or(NodeId(0), |name| resolver.node(name, &at.key("at")));
                 let mut policy = SqlPolicy::asynchronous(dialect, primary, resolver.replicas.list().len());
                 if let Some(apply) = &self.apply {
@@ -193,16 +193,18 @@ impl PresetResolver<'_> {
         let system = self.report.document().scalar_text(&BorrowedPath::Root.key("system").path());
         let other = if policy.is_postgres() { "mariadb" } else { "postgres" };
         if system.as_deref().and_then(find_profile).is_some_and(|profile| profile.name == other) {
-            self.add_error(
-                at,
-                format!("the system is {other}, but these are the settings of another"),
-                format!("call this section `{other}`"),
-            );
+            let message = format!("the system is {other}, but these are the settings of another");
+            self.add_error(at, message, format!("call this section `{other}`"));
         }
         let (timeout, protocol) = (self.timeout(timeout, at), Protocol::Sql(Box::new(policy)));
         self.settings = ClusterSettings { timeout, protocol, ..ClusterSettings::plain(self.replica_count()) };
         let help = "remove it: the primary puts all writes in one order, so none conflict";
         ("under a primary nothing is concurrent", help)
+    }
+
+    /// A limit on the time of a statement or a commit; `None` if the preset has none.
+    fn time_limit(&mut self, written: Option<SimDuration>, at: PathRef) -> Option<SimDuration> {
+        written.map(|span| self.period(span, "a timeout", at))
     }
 
     /// A timeout of the servers. A shorter one would fill the run with keepalives, a longer one each look-ahead.
@@ -224,7 +226,7 @@ impl PostgresConfig {
     fn rules(
         &self,
         patroni: Option<PatroniRules>,
-        resolver: &mut PresetResolver<'_>,
+        resolver: &mut PresetResolver,
         at: PathRef,
     ) -> PostgresRules {
         let (usual, names_at) = (PostgresRules::default(), at.key("synchronous_standby_names"));
@@ -238,22 +240,18 @@ impl PostgresConfig {
             resolver.add_error(&at.key("write_size"), "a write needs room in the log", "write 1B or more");
         }
         let max_wal_size = self.max_wal_size.map(|size| size.0).or(usual.max_wal_size);
-        let sender_timeout = self.wal_sender_timeout;
-        let delay = self.max_standby_streaming_delay;
+        let sender_timeout = resolver.server_timeout(
+            self.wal_sender_timeout,
+            usual.sender_timeout,
+            &at.key("wal_sender_timeout"),
+        );
+        let delay = self.max_standby_streaming_delay.unwrap_or(usual.max_standby_delay);
         PostgresRules {
             standby_names: names.unwrap_or_default(),
-            sender_timeout: resolver.server_timeout(
-                sender_timeout,
-                usual.sender_timeout,
-                &at.key("wal_sender_timeout"),
-            ),
-            max_standby_delay: delay.map_or(usual.max_standby_delay, |it| {
-                resolver.span(it, &at.key("max_standby_streaming_delay"))
-            }),
+            sender_timeout,
+            max_standby_delay: resolver.span(delay, &at.key("max_standby_streaming_delay")),
             hot_standby_feedback: self.hot_standby_feedback.unwrap_or(usual.hot_standby_feedback),
-            lock_timeout: self
-                .lock_timeout
-                .map(|it| resolver.period(it, "a timeout", &at.key("lock_timeout"))),
+            lock_timeout: resolver.time_limit(self.lock_timeout, &at.key("lock_timeout")),
             max_wal_size: max_wal_size.filter(|_| !self.slots.unwrap_or(patroni.is_some())),
             wal_keep_size: self.wal_keep_size.map_or(usual.wal_keep_size, |size| size.0),
             write_size: self.write_size.map_or(usual.write_size, |size| size.0.max(1)),
@@ -269,23 +267,17 @@ impl PostgresConfig {
 impl ProtocolConfig for PostgresConfig {
     fn apply_to(
         &self,
-        resolver: &mut PresetResolver<'_>,
+        resolver: &mut PresetResolver,
         _: Option<VersionVectorConfig>,
         at: PathRef,
     ) -> Option<ErrorText> {
         let usual = self.shared_policy(SqlDialect::Postgres, resolver, at);
         let patroni = resolver.patroni((self.failover, self.patroni.as_ref()), at);
-        let timeout = self.wal_receiver_timeout;
+        let (timeout, timeout_at) = (self.wal_receiver_timeout, at.key("wal_receiver_timeout"));
         let policy = SqlPolicy {
-            receiver_timeout: resolver.server_timeout(
-                timeout,
-                usual.receiver_timeout,
-                &at.key("wal_receiver_timeout"),
-            ),
+            receiver_timeout: resolver.server_timeout(timeout, usual.receiver_timeout, &timeout_at),
             synchronous_commit: self.synchronous_commit.unwrap_or(usual.synchronous_commit),
-            statement_timeout: self
-                .statement_timeout
-                .map(|it| resolver.period(it, "a timeout", &at.key("statement_timeout"))),
+            statement_timeout: resolver.time_limit(self.statement_timeout, &at.key("statement_timeout")),
             postgres: self.rules(patroni, resolver, at),
             patroni,
             ..usual
@@ -301,22 +293,20 @@ impl ProtocolConfig for PostgresConfig {
 impl ProtocolConfig for MariadbConfig {
     fn apply_to(
         &self,
-        resolver: &mut PresetResolver<'_>,
+        resolver: &mut PresetResolver,
         _: Option<VersionVectorConfig>,
         at: PathRef,
     ) -> Option<ErrorText> {
         let usual = self.shared_policy(SqlDialect::Mariadb, resolver, at);
-        let wait = self.rpl_semi_sync_master_timeout;
+        let wait =
+            resolver.time_limit(self.rpl_semi_sync_master_timeout, &at.key("rpl_semi_sync_master_timeout"));
         let mariadb = MariadbRules {
-            semi_sync_timeout: wait.map_or(usual.mariadb.semi_sync_timeout, |it| {
-                resolver.period(it, "a timeout", &at.key("rpl_semi_sync_master_timeout"))
-            }),
+            semi_sync_timeout: wait.unwrap_or(usual.mariadb.semi_sync_timeout),
             read_only: self.read_only.unwrap_or(usual.mariadb.read_only),
             binlog_format: self.binlog_format.unwrap_or(usual.mariadb.binlog_format),
             rejoin: self.rejoin.unwrap_or(usual.mariadb.rejoin),
         };
-        let statement_timeout =
-            self.max_statement_time.map(|it| resolver.period(it, "a timeout", &at.key("max_statement_time")));
+        let statement_timeout = resolver.time_limit(self.max_statement_time, &at.key("max_statement_time"));
         let mut timeout = |written, usual, key| resolver.server_timeout(written, usual, &at.key(key));
         let policy = SqlPolicy {
             receiver_timeout: timeout(self.slave_net_timeout, usual.receiver_timeout, "slave_net_timeout"),

@@ -15,7 +15,7 @@ use crate::{
     scenario::{
         PresetChange,
         file::{ElectionConfig, VersionVectorConfig},
-        path::BorrowedPath,
+        path::{BorrowedPath, PathRef},
         problem::quoted,
         resolve::{ErrorText, LevelUsage, PresetResolver, ProtocolConfig},
     },
@@ -70,9 +70,9 @@ pub enum RegionReplicationKind {
 impl ProtocolConfig for MultiRegionConfig {
     fn apply_to(
         &self,
-        resolver: &mut PresetResolver<'_>,
+        resolver: &mut PresetResolver,
         versions: Option<VersionVectorConfig>,
-        at: &BorrowedPath<'_>,
+        at: PathRef,
     ) -> Option<ErrorText> {
         if versions.is_some() {
             let versions = BorrowedPath::Root.key("cluster");
@@ -81,13 +81,10 @@ impl ProtocolConfig for MultiRegionConfig {
         let (names, groups) = self.regions_of(resolver, at);
         let one_log = self.one_log(resolver, &names, &groups, at);
         let regions = RegionPolicy { names, one_log };
-        let read = self
-            .read
-            .map_or(regions.default_level(), |read| offered(&regions, resolver, read, &at.key("read")));
+        let read = offered(&regions, resolver, self.read.unwrap_or(regions.default_level()), &at.key("read"));
         let usual = PrimaryPolicy::of(resolver.replicas.list().len());
-        let ack_every = self.ack_every;
-        let ack_every = ack_every
-            .map_or(usual.ack_every, |every| resolver.period(every, "a period", &at.key("ack_every")));
+        let ack_every =
+            resolver.period(self.ack_every.unwrap_or(usual.ack_every), "a period", &at.key("ack_every"));
         let failover = match self.election {
             None => FailoverMode::Members { timeout: PrimaryPolicy::ELECTION_TIMEOUT },
             Some(election) => resolver.election(election, &at.key("election")),
@@ -117,11 +114,7 @@ impl ProtocolConfig for MultiRegionConfig {
 
 impl MultiRegionConfig {
     /// The names of the regions in the order of their first replicas, and the replicas of each.
-    fn regions_of(
-        &self,
-        resolver: &mut PresetResolver<'_>,
-        at: &BorrowedPath<'_>,
-    ) -> (Vec<Arc<str>>, Vec<ReplicaSet>) {
+    fn regions_of(&self, resolver: &mut PresetResolver, at: PathRef) -> (Vec<Arc<str>>, Vec<ReplicaSet>) {
         let at = at.key("regions");
         let mut regions: Vec<(Arc<str>, Vec<NodeId>)> = match &self.regions {
             Some(regions) => listed(regions, resolver, &at),
@@ -145,10 +138,10 @@ impl MultiRegionConfig {
     /// `None` if every region takes writes.
     fn one_log(
         &self,
-        resolver: &mut PresetResolver<'_>,
+        resolver: &mut PresetResolver,
         names: &[Arc<str>],
         groups: &[ReplicaSet],
-        at: &BorrowedPath<'_>,
+        at: PathRef,
     ) -> Option<SingleWriteRegion> {
         if self.between != Some(RegionReplicationKind::OneLog) {
             let given = [self.write_region.is_some(), self.level.is_some(), self.bound.is_some()];
@@ -162,11 +155,8 @@ impl MultiRegionConfig {
         let write_region = self.write_region.as_ref().map_or(first, |name| {
             names.iter().position(|known| **known == **name).unwrap_or_else(|| {
                 let message = format!("no region is called {}", quoted(name));
-                resolver.add_error(
-                    &at.key("write_region"),
-                    message,
-                    format!("there is {}", names.join(", ")),
-                );
+                let help = format!("there is {}", names.join(", "));
+                resolver.add_error(&at.key("write_region"), message, help);
                 first
             })
         });
@@ -188,8 +178,8 @@ impl MultiRegionConfig {
 
 fn listed(
     regions: &BTreeMap<String, Vec<String>>,
-    resolver: &mut PresetResolver<'_>,
-    at: &BorrowedPath<'_>,
+    resolver: &mut PresetResolver,
+    at: PathRef,
 ) -> Vec<(Arc<str>, Vec<NodeId>)> {
     let mut listed: Vec<(Arc<str>, Vec<NodeId>)> = Vec::new();
     for (name, replicas) in regions {
@@ -219,9 +209,9 @@ fn listed(
 /// `level`, or after an error the default level, if reads may not ask for it here.
 fn offered(
     regions: &RegionPolicy,
-    resolver: &mut PresetResolver<'_>,
+    resolver: &mut PresetResolver,
     level: ReadConsistency,
-    at: &BorrowedPath<'_>,
+    at: PathRef,
 ) -> ReadConsistency {
     if regions.allows(level) {
         return level;
@@ -242,15 +232,14 @@ impl PresetResolver<'_> {
         &mut self,
         level: ReadConsistency,
         used: LevelUsage,
-        at: &BorrowedPath<'_>,
+        at: PathRef,
     ) -> ConsistencyLevel {
         match (self.settings.regions().cloned(), used) {
-            (None, _) if self.rejects_level(ConsistencyLevel::Fresh(level), used, at) => {
-                ConsistencyLevel::One
-            }
             (None, _) => {
-                let message = format!("`{level}` is a level of regions that hold one table");
-                self.add_error(at, message, "write one, quorum or all, or replicate by `multi_region`");
+                if !self.rejects_level(ConsistencyLevel::Fresh(level), used, at) {
+                    let message = format!("`{level}` is a level of regions that hold one table");
+                    self.add_error(at, message, "write one, quorum or all, or replicate by `multi_region`");
+                }
                 ConsistencyLevel::One
             }
             (Some(_), LevelUsage::Write) => self.no_write_level(at),
@@ -260,14 +249,14 @@ impl PresetResolver<'_> {
         }
     }
 
-    pub(crate) fn no_write_level(&mut self, at: &BorrowedPath<'_>) -> ConsistencyLevel {
+    pub(crate) fn no_write_level(&mut self, at: PathRef) -> ConsistencyLevel {
         let message = "here a write waits for a majority of its region";
         self.add_error(at, message, "remove the level: only reads have one");
         ConsistencyLevel::One
     }
 
     /// Reports a level that counts replicas: here only freshness makes sense.
-    pub(crate) fn counting_level(&mut self, used: LevelUsage, at: &BorrowedPath<'_>) -> ConsistencyLevel {
+    pub(crate) fn counting_level(&mut self, used: LevelUsage, at: PathRef) -> ConsistencyLevel {
         if used == LevelUsage::Write {
             return self.no_write_level(at);
         }
@@ -277,7 +266,7 @@ impl PresetResolver<'_> {
     }
 
     /// Reports counters and sets: they merge, and regions do not.
-    pub(crate) fn regions_hold_values(&mut self, at: &BorrowedPath<'_>) {
+    pub(crate) fn regions_hold_values(&mut self, at: PathRef) {
         if self.settings.regions().is_none() {
             return;
         }

@@ -13,11 +13,8 @@ use crate::{
 impl PresetResolver<'_> {
     pub(crate) fn require_sql(&mut self, at: PathRef) {
         if self.settings.sql().is_none() {
-            self.add_error(
-                at,
-                "only a SQL database has this",
-                "write `system: postgres` or `system: mariadb`",
-            );
+            let help = "write `system: postgres` or `system: mariadb`";
+            self.add_error(at, "only a SQL database has this", help);
         }
     }
 
