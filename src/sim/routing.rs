@@ -142,9 +142,8 @@ impl Simulation {
     /// after, and is a replica of that key.
     pub(super) fn unmet_guarantee(&self, op: OperationId) -> Option<SessionGuarantee> {
         let open = self.open.get(op)?;
-        let replica = &self.nodes[open.node.index()].replica;
         let after = open.dependencies.as_deref()?;
-        let missing = replica.store().unmet_dependencies(after, self.placement(), &self.settings).next()?;
+        let missing = after.iter().find(|version| self.dependency_check(open.node).is_unmet(version))?;
         let client = &self.clients[open.client.index()];
         let own =
             client.session.has_written(missing) && client.policy.promises(SessionGuarantee::MonotonicWrites);

@@ -242,7 +242,7 @@ impl Simulation {
     pub fn held_back(&self, node: NodeId) -> impl Iterator<Item = HeldBackView> {
         let replica = &self.nodes[node.index()].replica;
         replica.leaderless().held_back().filter_map(move |(key, held)| {
-            let blocked = replica.store().blocked_by(held, self.placement(), &self.settings);
+            let blocked = self.dependency_check(node).blocked_by(held);
             let waits_for = blocked.iter().map(|dependency| (dependency.key, dependency.id)).collect();
             Some(HeldBackView { key, write: held.newest()?, waits_for })
         })

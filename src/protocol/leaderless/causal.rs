@@ -49,55 +49,47 @@ pub(super) fn has_no_dependencies(held: &KeyState) -> bool {
     held.all_versions().iter().all(|version| version.dependencies.is_none())
 }
 
-impl Store {
-    /// The dependencies that this replica must have, and has not. It ignores keys that it does not replicate.
-    pub fn unmet_dependencies<'a>(
-        &self,
-        dependencies: &'a [Arc<Version>],
-        placement: Placement,
-        settings: &ClusterSettings,
-    ) -> impl Iterator<Item = &'a Arc<Version>> {
-        let has_forgotten = |dependency: &Version| {
-            let deletion = self.purged_tombstone(dependency.key);
-            deletion
-                .is_some_and(|deletion| has_seen(&KeyState::One(Arc::clone(deletion)), dependency, settings))
-        };
-        dependencies.iter().filter(move |dependency| {
-            placement.is_owner(self.me, dependency.key)
-                && !has_seen(self.held(dependency.key), dependency, settings)
-                && !has_forgotten(dependency)
-        })
+/// Decides which versions a replica may show, by the dependencies that it has now.
+#[derive(Clone, Copy)]
+pub(crate) struct DependencyCheck<'a> {
+    pub(super) store: &'a Store,
+    pub(super) placement: Placement<'a>,
+    pub(super) settings: &'a ClusterSettings,
+}
+
+fn dependency_check<'a>(ctx: &'a ReplicaContext) -> DependencyCheck<'a> {
+    DependencyCheck { store: ctx.store, placement: ctx.inputs.placement, settings: ctx.inputs.settings }
+}
+
+impl DependencyCheck<'_> {
+    /// True if the replica must have `dependency`, and has not. It ignores keys that it does not replicate.
+    pub(crate) fn is_unmet(self, dependency: &Version) -> bool {
+        let includes = |held: &KeyState| has_seen(held, dependency, self.settings);
+        let purged = self.store.purged_tombstone(dependency.key);
+        self.placement.is_owner(self.store.me, dependency.key)
+            && !includes(self.store.held(dependency.key))
+            && !purged.is_some_and(|tombstone| includes(&KeyState::One(Arc::clone(tombstone))))
     }
 
     /// The dependencies that must come before the replica may show `held`.
-    pub fn blocked_by(
-        &self,
-        held: &KeyState,
-        placement: Placement,
-        settings: &ClusterSettings,
-    ) -> Vec<Arc<Version>> {
+    pub(crate) fn blocked_by(self, held: &KeyState) -> Vec<Arc<Version>> {
         let mut blocked: Vec<Arc<Version>> = Vec::new();
         for version in held.all_versions() {
             let Some(dependencies) = version.dependencies.as_deref() else { continue };
-            let conflicts = settings.conflict_resolution(version.key);
-            if self.held(version.key).reflects(version, conflicts) {
+            if self.store.held(version.key).reflects(version, self.settings.conflict_resolution(version.key))
+            {
                 continue;
             }
             // A later version of a key includes the earlier ones on which it was written.
-            let brought = |dependency: &Arc<Version>| {
-                dependency.key == version.key && has_seen(held, dependency, settings)
-            };
-            let unmet = self
-                .unmet_dependencies(dependencies, placement, settings)
-                .filter(|dependency| !brought(dependency));
-            blocked.extend(unmet.cloned());
+            let is_brought = |it: &Version| it.key == version.key && has_seen(held, it, self.settings);
+            blocked.extend(dependencies.iter().filter(|it| self.is_unmet(it) && !is_brought(it)).cloned());
         }
         blocked
     }
 
     /// The part of `held` that the replica may show at once.
-    pub fn deliverable(&self, held: &KeyState, placement: Placement, settings: &ClusterSettings) -> KeyState {
-        let is_free = |part: &KeyState| self.blocked_by(part, placement, settings).is_empty();
+    pub(super) fn deliverable(self, held: &KeyState) -> KeyState {
+        let is_free = |part: &KeyState| self.blocked_by(part).is_empty();
         match held {
             _ if has_no_dependencies(held) => held.clone(),
             KeyState::Siblings(_) => held.filtered(|version| is_free(&KeyState::One(Arc::clone(version)))),
@@ -108,20 +100,14 @@ impl Store {
 
     /// The indexes of the states that the replica may show if it stores them in one step: all their
     /// dependencies are here or among them.
-    fn deliverable_indexes(
-        &self,
-        all: &[(KeyId, &KeyState)],
-        placement: Placement,
-        settings: &ClusterSettings,
-    ) -> Vec<usize> {
-        let blocked: Vec<Vec<Arc<Version>>> =
-            all.iter().map(|(_, held)| self.blocked_by(held, placement, settings)).collect();
+    fn deliverable_indexes(self, all: &[(KeyId, &KeyState)]) -> Vec<usize> {
+        let blocked: Vec<Vec<Arc<Version>>> = all.iter().map(|(_, held)| self.blocked_by(held)).collect();
         let mut free: Vec<usize> = (0..all.len()).collect();
         loop {
             let brings = |dependency: &Arc<Version>| {
                 free.iter().any(|index| {
                     let (key, held) = all[*index];
-                    key == dependency.key && has_seen(held, dependency, settings)
+                    key == dependency.key && has_seen(held, dependency, self.settings)
                 })
             };
             let kept: Vec<usize> =
@@ -134,21 +120,19 @@ impl Store {
     }
 
     /// The parts of `coming` that the replica may show if it receives all of it, and not otherwise.
-    pub fn deliverable_together<'a>(
-        &self,
+    pub(super) fn deliverable_together<'a>(
+        self,
         coming: impl Iterator<Item = (KeyId, &'a KeyState)>,
-        placement: Placement,
-        settings: &ClusterSettings,
     ) -> Vec<(KeyId, KeyState)> {
         let parts: Vec<(KeyId, KeyState)> = coming
-            .filter(|(key, _)| placement.is_owner(self.me, *key))
+            .filter(|(key, _)| self.placement.is_owner(self.store.me, *key))
             .flat_map(|(key, held)| parts(held).into_iter().map(move |part| (key, part)))
             .collect();
         if parts.iter().all(|(_, part)| has_no_dependencies(part)) {
             return Vec::new();
         }
         let all: Vec<(KeyId, &KeyState)> = parts.iter().map(|(key, part)| (*key, part)).collect();
-        let free = self.deliverable_indexes(&all, placement, settings);
+        let free = self.deliverable_indexes(&all);
         free.into_iter().map(|index| parts[index].clone()).collect()
     }
 }
@@ -160,10 +144,9 @@ impl LeaderlessReplica {
     /// Stores the part of `held` that may be shown and holds back the rest. Then stores older versions that
     /// waited for it. Returns true if nothing of `held` has to wait.
     fn apply_causally(&mut self, key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) -> bool {
-        let (placement, settings) = (ctx.inputs.placement, ctx.inputs.settings);
         let mut shown = 0;
         loop {
-            let ready = ctx.store.deliverable(held, placement, settings);
+            let ready = dependency_check(ctx).deliverable(held);
             if ready.all_versions().len() == shown {
                 break;
             }
@@ -173,7 +156,7 @@ impl LeaderlessReplica {
         }
         let mut is_dropped = false;
         for part in parts(held) {
-            let blocked = ctx.store.blocked_by(&part, placement, settings);
+            let blocked = dependency_check(ctx).blocked_by(&part);
             let (Some(dependency), Some(write)) = (blocked.first(), part.newest()) else { continue };
             if self.held_back.iter().any(|waiting| waiting.key == key && waiting.held == part) {
                 continue;
@@ -216,17 +199,15 @@ impl LeaderlessReplica {
     fn release(&mut self, ctx: &mut ReplicaContext) {
         // N may have changed since: the replica drops versions of keys that it no longer replicates.
         self.held_back.retain(|waiting| ctx.inputs.placement.is_owner(ctx.me, waiting.key));
-        let (placement, settings) = (ctx.inputs.placement, ctx.inputs.settings);
-        let may_go = |waiting: &HeldBackVersion, store: &Store| {
-            store.blocked_by(&waiting.held, placement, settings).is_empty()
-        };
+        let may_go =
+            |held: &KeyState, ctx: &ReplicaContext| dependency_check(ctx).blocked_by(held).is_empty();
         loop {
-            while let Some(index) = self.held_back.iter().position(|waiting| may_go(waiting, ctx.store)) {
+            while let Some(index) = self.held_back.iter().position(|waiting| may_go(&waiting.held, ctx)) {
                 let waiting = self.held_back.remove(index);
                 self.deliver(waiting, ctx);
             }
             let waiting: Vec<(KeyId, &KeyState)> = self.held_back().collect();
-            let together = ctx.store.deliverable_indexes(&waiting, placement, settings);
+            let together = dependency_check(ctx).deliverable_indexes(&waiting);
             if together.is_empty() {
                 return;
             }

@@ -8,7 +8,11 @@ use crate::{
     data::{KeyState, Version},
     protocol::{
         ProtocolMessage, Replica,
-        leaderless::{LeaderlessMessage as Message, causal::has_no_dependencies, tombstones::is_purgeable},
+        leaderless::{
+            LeaderlessMessage as Message,
+            causal::{DependencyCheck, has_no_dependencies},
+            tombstones::is_purgeable,
+        },
     },
     sim::{NetworkMessage, Simulation},
 };
@@ -48,11 +52,13 @@ pub(crate) fn brings_new_data(
 impl Simulation {
     /// True if `node` would store anything of `held`, with the dependencies that it has now.
     pub(crate) fn is_new_to(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
-        let placement = self.placement();
-        placement.is_owner(node, key) && {
-            let ready = self.replica_at(node).store().deliverable(held, placement, self.settings());
-            self.would_store(node, key, &ready)
-        }
+        self.is_owner(node, key)
+            && self.would_store(node, key, &self.dependency_check(node).deliverable(held))
+    }
+
+    pub(crate) fn dependency_check(&self, node: NodeId) -> DependencyCheck<'_> {
+        let store = self.replica_at(node).store();
+        DependencyCheck { store, placement: self.placement(), settings: self.settings() }
     }
 
     fn would_store(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
@@ -70,7 +76,7 @@ impl Simulation {
             return false;
         }
         let coming = contents.iter().map(|(key, held)| (*key, held)).chain(replica.leaderless().held_back());
-        let ready = replica.store().deliverable_together(coming, self.placement(), self.settings());
+        let ready = self.dependency_check(node).deliverable_together(coming);
         ready.iter().any(|(key, held)| self.would_store(node, *key, held))
     }
 
