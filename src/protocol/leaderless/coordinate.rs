@@ -19,7 +19,7 @@ use super::{
         accepts_hint, count_eligible, counting_stand_ins, is_enough_alone, is_met, nearest_replicas,
         shortage, stand_ins,
     },
-    replica::{PendingWrite, UnacknowledgedWrite},
+    replica::{PendingWrite, UnacknowledgedWrite, push_bounded},
 };
 use crate::{
     action::{
@@ -30,6 +30,8 @@ use crate::{
     data::{CrdtState, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version},
     protocol::in_order::has_value,
 };
+
+const MAX_SEEN_REQUESTS: usize = 256;
 
 impl LeaderlessReplica {
     /// Executes a client's request, or forwards it to a replica that can.
@@ -216,7 +218,8 @@ impl LeaderlessReplica {
     pub(super) fn on_forward(&mut self, request: &ClientRequest, ctx: &mut ReplicaContext) {
         let ClientRequest { op, cause, timeout, .. } = *request;
         // A link may deliver twice.
-        if self.seen_requests.insert((op, cause)) {
+        if !self.seen_requests.contains(&(op, cause)) {
+            push_bounded(&mut self.seen_requests, (op, cause), MAX_SEEN_REQUESTS);
             self.coordinate(request, ctx);
             ctx.set_timer(Timer::GiveUp { op, cause }, timeout);
         }

@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     action::HintHolder,
-    base::{KeyId, NodeId, OperationId, SimTime},
+    base::{KeyId, NodeId, OperationId},
     data::{KeyState, MergeOutcome},
 };
 
@@ -116,10 +116,5 @@ impl LeaderlessReplica {
     /// How many hints a crash would lose, in full or in part.
     pub(crate) fn hints_in_memory(&self) -> usize {
         self.hints.hints.values().filter(|hint| hint.held != hint.on_disk).count()
-    }
-
-    /// When this hint came, by the monotonic clock.
-    pub(crate) fn hint_since(&self, target: NodeId, key: KeyId) -> Option<SimTime> {
-        self.hints.hints.get(&(target, key)).map(|hint| hint.since)
     }
 }

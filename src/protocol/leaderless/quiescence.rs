@@ -85,7 +85,9 @@ impl Simulation {
     pub(crate) fn has_pending_deliveries(&self) -> bool {
         self.node_ids().filter(|node| self.is_up(*node)).any(|node| {
             let state = self.replica_at(node).leaderless();
-            let mut kept = state.hints().chain(state.potential_hints()).chain(state.unacknowledged_writes());
+            let unacknowledged =
+                state.hints.candidates.by_replica().chain(state.retransmissions.by_replica());
+            let mut kept = state.hints().chain(unacknowledged);
             state.repairing_reads(&self.settings().protocol).next().is_some()
                 || kept.any(|(to, key, held)| {
                     self.can_reach(node, to) && held.digest() != self.held(to, key).digest()
@@ -137,8 +139,8 @@ impl Simulation {
         let keeps = |replica: &Replica| {
             let state = replica.leaderless();
             let waiting = state.held_back().map(|(key, held)| (replica.id, key, held));
-            let again = state.unacknowledged_writes().filter(|_| rules.retransmit().is_some());
-            let hints = state.potential_hints().filter(|_| rules.hints().is_some());
+            let again = state.retransmissions.by_replica().filter(|_| rules.retransmit().is_some());
+            let hints = state.hints.candidates.by_replica().filter(|_| rules.hints().is_some());
             waiting
                 .chain(again)
                 .chain(hints)
@@ -174,21 +176,17 @@ impl Simulation {
             })
     }
 
-    /// True if a hint is older than the grace of tombstones. Its holder will delete it.
-    fn is_hint_expired(&self, holder: &Replica, target: NodeId, key: KeyId) -> bool {
-        let age = holder.leaderless().hint_since(target, key).map(|at| self.position().at.since(at));
-        self.settings().protocol.tombstones().zip(age).is_some_and(|(rules, age)| age >= rules.gc_grace)
-    }
-
     /// True if a replica keeps `write` as a hint for a target that lacks it. The holder may be down.
     pub fn is_hinted(&self, write: &Version) -> bool {
-        self.nodes().iter().any(|node| {
-            node.replica.leaderless().hints().any(|(to, key, held)| {
-                key == write.key
-                    && held.contains(write)
-                    && self.is_new_to(to, key, held)
-                    && !self.is_hint_expired(&node.replica, to, key)
-            })
+        let (now, rules) = (self.position().at, self.settings().protocol.tombstones());
+        let mut hints = self.nodes().iter().flat_map(|node| &node.replica.leaderless().hints.hints);
+        hints.any(|(&(to, key), hint)| {
+            // The holder will delete a hint that is older than the grace of tombstones.
+            let is_expired = rules.is_some_and(|rules| now.since(hint.since) >= rules.gc_grace);
+            key == write.key
+                && hint.held.contains(write)
+                && !is_expired
+                && self.is_new_to(to, key, &hint.held)
         })
     }
 }

@@ -19,7 +19,7 @@ use super::{
     causal::plausible_part,
     coordinate::reply,
     quorum::{counting_stand_ins, is_enough_alone, is_met, minimal_quorum, nearest_replicas},
-    replica::{PendingRead, ReadReply, ReadStage},
+    replica::{PendingRead, ReadReply, ReadStage, push_bounded},
     tombstones::is_purgeable,
 };
 use crate::{
@@ -109,10 +109,7 @@ impl LeaderlessReplica {
     /// Records how long a read took that began at `since`.
     fn record_latency(&mut self, since: SimTime, ctx: &ReplicaContext) {
         if let Some(SpeculationDelay::Percentile(_)) = ctx.inputs.settings.protocol.speculative() {
-            if self.latencies.len() == MAX_LATENCIES {
-                self.latencies.pop_front();
-            }
-            self.latencies.push_back(ctx.now().since(since));
+            push_bounded(&mut self.latencies, ctx.now().since(since), MAX_LATENCIES);
         }
     }
 

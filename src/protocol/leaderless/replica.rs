@@ -22,7 +22,8 @@ pub struct LeaderlessReplica {
     pub(super) pending_writes: OperationTable<PendingWrite>,
     /// Reads with a waiting client, and answered ones that still repair.
     pub(super) pending_reads: OperationTable<PendingRead>,
-    pub(super) seen_requests: RequestDeduplicator,
+    /// The last forwarded requests, by operation and seed key, so that a duplicate is not executed again.
+    pub(super) seen_requests: VecDeque<(OperationId, u64)>,
     pub(super) retransmissions: OperationTable<UnacknowledgedWrite>,
     /// Received versions that wait for their dependencies, oldest first.
     pub(super) held_back: Vec<HeldBackVersion>,
@@ -35,6 +36,14 @@ pub struct LeaderlessReplica {
     pub(super) round: u64,
     /// Counts the full repairs.
     pub(super) repairs: u64,
+}
+
+/// Appends `item`, and keeps the last `limit` items.
+pub(super) fn push_bounded<T>(recent: &mut VecDeque<T>, item: T, limit: usize) {
+    if recent.len() == limit {
+        recent.pop_front();
+    }
+    recent.push_back(item);
 }
 
 impl LeaderlessReplica {
@@ -74,26 +83,6 @@ pub(super) struct PendingWrite {
     pub(super) answer: OperationOutcome,
 }
 
-/// The last forwarded requests, so that a duplicate is not executed again.
-#[derive(Debug, Clone, Default)]
-pub(super) struct RequestDeduplicator(VecDeque<(OperationId, u64)>);
-
-const MAX_SEEN_REQUESTS: usize = 256;
-
-impl RequestDeduplicator {
-    /// Returns false for a duplicate. A request is known by its operation and its seed key.
-    pub(super) fn insert(&mut self, request: (OperationId, u64)) -> bool {
-        if self.0.contains(&request) {
-            return false;
-        }
-        if self.0.len() == MAX_SEEN_REQUESTS {
-            self.0.pop_front();
-        }
-        self.0.push_back(request);
-        true
-    }
-}
-
 /// A write that some replicas have not acknowledged.
 #[derive(Debug, Clone)]
 pub(super) struct UnacknowledgedWrite {
@@ -116,7 +105,8 @@ impl OperationTable<UnacknowledgedWrite> {
         }
     }
 
-    fn by_replica(&self) -> impl Iterator<Item = (NodeId, KeyId, &KeyState)> {
+    /// Each write for each replica that has not acknowledged it: receiver, key and data.
+    pub(super) fn by_replica(&self) -> impl Iterator<Item = (NodeId, KeyId, &KeyState)> {
         self.iter().flat_map(|(_, write)| write.replicas.iter().map(|node| (*node, write.key, &write.held)))
     }
 }
@@ -306,15 +296,5 @@ impl LeaderlessReplica {
         write.attempt += 1;
         self.retransmissions.insert(op, write);
         ctx.set_timer(Timer::Retransmit { op, cause }, after);
-    }
-
-    /// Writes that this replica will send again: receiver, key and data.
-    pub(crate) fn unacknowledged_writes(&self) -> impl Iterator<Item = (NodeId, KeyId, &KeyState)> {
-        self.retransmissions.by_replica()
-    }
-
-    /// As [`Self::hints`], for writes that may still become hints.
-    pub(crate) fn potential_hints(&self) -> impl Iterator<Item = (NodeId, KeyId, &KeyState)> {
-        self.hints.candidates.by_replica()
     }
 }
