@@ -8,7 +8,7 @@ use crate::base::{NodeId, SimDuration};
 
 use super::{ClientPolicy, ConsistencyLevel};
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientSpec {
     /// Unique among all names of the run.
     pub name: Arc<str>,
@@ -23,13 +23,6 @@ pub struct ClientSpec {
 impl ClientSpec {
     /// A client without settings of its own.
     pub fn new(name: &str, at: NodeId) -> Self {
-        Self {
-            name: name.into(),
-            node: at,
-            write_level: None,
-            read_level: None,
-            timeout: None,
-            policy: ClientPolicy::default(),
-        }
+        Self { name: name.into(), node: at, ..Self::default() }
     }
 }

@@ -150,7 +150,7 @@ pub(super) trait ReplicaProtocol {
     fn on_timer(&mut self, timer: Timer, ctx: &mut ReplicaContext);
 
     /// Ignores commands that mean nothing under this protocol.
-    fn on_admin(&mut self, order: AdminCommand, ctx: &mut ReplicaContext);
+    fn on_admin(&mut self, _order: AdminCommand, _ctx: &mut ReplicaContext) {}
 
     /// A clean shutdown begins: saves to disk, and tells the replicas that would otherwise wait for this one.
     fn shut_down(&mut self, ctx: &mut ReplicaContext);

@@ -6,7 +6,7 @@ use crate::{
     action::ClusterSettings,
     base::{NodeId, OperationId, RandomPurpose, SimDuration},
     protocol::{
-        AdminCommand, ClientRequest, Placement, ProtocolMessage, RoleLabel, Timer,
+        ClientRequest, Placement, ProtocolMessage, RoleLabel, Timer,
         replica_protocol::{ReplicaContext, ReplicaProtocol},
     },
 };
@@ -52,8 +52,6 @@ impl ReplicaProtocol for ChainReplica {
         self.sync_with_master(ctx);
         self.tick(ctx);
     }
-
-    fn on_admin(&mut self, _: AdminCommand, _: &mut ReplicaContext) {}
 
     fn shut_down(&mut self, ctx: &mut ReplicaContext) {
         ctx.inputs.master.on_shutdown(ctx.me);

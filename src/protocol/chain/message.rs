@@ -73,9 +73,4 @@ impl ChainMessage {
         };
         writes.iter().map(|write| &write.version).chain(contents)
     }
-
-    /// True if the message asks for a write that has no version yet.
-    pub fn requests_write(&self) -> bool {
-        matches!(&self.body, ChainMessageBody::Forward(request) if !request.is_read())
-    }
 }

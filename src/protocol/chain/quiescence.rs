@@ -6,7 +6,7 @@ use crate::{
     sim::Simulation,
 };
 
-use super::ChainMessage;
+use super::{ChainMessage, ChainMessageBody};
 
 /// True if `to` would store data from this message, or if the message asks for a write.
 pub(crate) fn brings_new_data(
@@ -15,7 +15,7 @@ pub(crate) fn brings_new_data(
     message: &ChainMessage,
     _: impl Fn(NodeId, KeyId, &KeyState) -> bool,
 ) -> bool {
-    message.requests_write()
+    matches!(&message.body, ChainMessageBody::Forward(request) if !request.is_read())
         || run.master().configuration() == message.configuration
             && message.versions().any(|version| {
                 !run.held(to, version.key).reflects(version, run.settings().conflict_resolution(version.key))

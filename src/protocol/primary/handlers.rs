@@ -33,7 +33,12 @@ impl ReplicaProtocol for ReplicaSetMember {
     }
 
     fn on_request(&mut self, request: &ClientRequest, ctx: &mut ReplicaContext) {
-        self.act(ctx, |member, ctx| member.on_request(&Arc::new(request.clone()), ctx));
+        let request = Arc::new(request.clone());
+        self.act(ctx, |member, ctx| match ctx.policy.regions {
+            Some(_) if request.is_read() => member.read_regional(&request, ctx),
+            Some(_) => member.send_to_writer(&request, ctx),
+            None => member.route(&request, ctx),
+        });
     }
 
     fn on_message(&mut self, from: NodeId, body: &ProtocolMessage, ctx: &mut ReplicaContext) {
@@ -73,8 +78,10 @@ impl ReplicaProtocol for ReplicaSetMember {
         self.act(ctx, Self::restart);
     }
 
+    /// Returns how many members are known to have the operation's write.
     fn abandon(&mut self, op: OperationId, _: Placement) -> u16 {
-        Self::abandon(self, op)
+        self.regional.abandon(op);
+        self.replicating_writes.remove(op).map_or(0, |write| 1 + self.acknowledged(write.offset))
     }
 
     fn role_label(&self, _: NodeId, settings: &ClusterSettings, _: &ChainMaster) -> Option<RoleLabel> {

@@ -157,10 +157,6 @@ pub struct ReplicaWait {
 impl PrimaryPolicy {
     /// Redis: `repl-backlog-size`.
     pub const BACKLOG: u64 = 1 << 20;
-    /// Redis: `repl-ping-replica-period` is 10 s, but replicas acknowledge every second.
-    pub const ACK_EVERY: SimDuration = SimDuration::secs(1);
-    /// Redis: `min-replicas-max-lag`.
-    pub const MAX_LAG: SimDuration = SimDuration::secs(10);
     /// Redis: `repl-timeout`.
     pub const CONNECTION_TIMEOUT: SimDuration = SimDuration::secs(60);
     /// Redis: `replica-priority`.
@@ -174,9 +170,10 @@ impl PrimaryPolicy {
         Self {
             groups: vec![ReplicaSet { members, initial_primary: NodeId(0) }],
             backlog: Self::BACKLOG,
-            ack_every: Self::ACK_EVERY,
+            // Redis: `repl-ping-replica-period` is 10 s, but replicas acknowledge every second.
+            ack_every: SimDuration::secs(1),
             min_replicas: 0,
-            max_lag: Self::MAX_LAG,
+            max_lag: SimDuration::secs(10),
             reads_from: ReadPreference::Any,
             cut_off: DisconnectedReads::Answer,
             sync_delay: SimDuration::ZERO,
@@ -292,8 +289,8 @@ impl ProtocolPolicy for PrimaryPolicy {
     /// With one log, a majority of the write region.
     fn write_quorum(&self, node: NodeId) -> Option<u16> {
         let log = self.regions.as_ref()?.one_log;
-        let region = log.map(|log| &self.groups[log.write_region]).or_else(|| self.group_of(node));
-        let members = region.map_or(1, |group| group.members.len());
+        let region = log.map_or_else(|| self.group_index(node), |log| log.write_region);
+        let members = self.groups[region].members.len();
         Some(u16::try_from(majority(members)).unwrap_or(u16::MAX))
     }
 

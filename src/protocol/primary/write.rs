@@ -26,14 +26,6 @@ use super::{
 const FORWARDED_WAIT_LIMIT: SimDuration = SimDuration::secs(3_600);
 
 impl ReplicaSetMember {
-    pub(super) fn on_request(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
-        match &ctx.policy.regions {
-            Some(_) if request.is_read() => self.read_regional(request, ctx),
-            Some(_) => self.send_to_writer(request, ctx),
-            None => self.route(request, ctx),
-        }
-    }
-
     /// Executes the request of a client here, forwards it to the primary, or refuses it.
     pub(super) fn route(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
         let answers_reads = ctx.policy.reads_from == ReadPreference::Any;
@@ -145,16 +137,13 @@ impl ReplicaSetMember {
 
     /// Replicas have acknowledged more: answers the clients that waited for that.
     pub(super) fn answer_acknowledged(&mut self, ctx: &mut MemberContext) {
-        let is_done = |(op, write): (OperationId, &ReplicatingWrite)| {
-            let count = self.acknowledged(write.offset);
-            let is_enough =
-                count >= write.required_replicas() && self.is_replicated_enough(write.offset, ctx);
-            is_enough.then_some((op, count))
-        };
-        let done: Vec<(OperationId, u16)> = self.replicating_writes.iter().filter_map(is_done).collect();
-        for (op, count) in done {
+        let done = self.replicating_writes.ids(|write| {
+            self.acknowledged(write.offset) >= write.required_replicas()
+                && self.is_replicated_enough(write.offset, ctx)
+        });
+        for op in done {
             if let Some(write) = self.replicating_writes.remove(op) {
-                write.answer(count, ctx);
+                write.answer(self.acknowledged(write.offset), ctx);
             }
         }
     }
@@ -175,13 +164,6 @@ impl ReplicaSetMember {
                 reply(&write.request, OperationOutcome::Disconnected, ctx);
             }
         }
-    }
-
-    /// Forgets an operation after its client has given up. Returns how many members are known to have its
-    /// write.
-    pub(super) fn abandon(&mut self, op: OperationId) -> u16 {
-        self.regional.abandon(op);
-        self.replicating_writes.remove(op).map_or(0, |write| 1 + self.acknowledged(write.offset))
     }
 }
 
