@@ -1,16 +1,16 @@
 //! The trait that each protocol implements for one replica, and what a replica has at hand while it acts.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, sync::Arc};
 
 use crate::{
     action::{AntiEntropy, ClusterSettings, PromotionMethod},
-    base::{KeyId, NodeId, OperationId, SimDuration},
+    base::{KeyId, NodeId, OperationId, RandomPurpose, RandomStream, SimDuration, SimTime},
     data::{ConflictResolution, RevisionPath, Timestamp, TimestampGenerator, Value, Version, VersionVector},
 };
 
 use super::{
-    ClientRequest, OperationOutcome, Placement, ProtocolMessage, ReplicaInputs, ReplicaOutput, Store, Timer,
-    chain::ChainMaster, sql::policy::AdminOrder,
+    ClientRequest, CoordinatorAction, OperationOutcome, Placement, ProtocolMessage, ReplicaInputs,
+    ReplicaOutput, Store, Timer, chain::ChainMaster, sql::policy::AdminOrder,
 };
 
 /// What a replica has at hand while it acts.
@@ -33,8 +33,29 @@ impl ReplicaContext<'_, '_> {
         self.out.push(ReplicaOutput::Reply { op, answer });
     }
 
+    /// Reports the version that this replica has made for a client's write.
+    pub(super) fn accept(&mut self, op: OperationId, version: Version) -> Arc<Version> {
+        let version = Arc::new(version);
+        self.out.push(ReplicaOutput::Accepted { op, version: Arc::clone(&version) });
+        version
+    }
+
+    pub(super) fn record_action(&mut self, op: OperationId, key: KeyId, effort: CoordinatorAction) {
+        self.out.push(ReplicaOutput::CoordinatorActed { op, key, effort });
+    }
+
     pub(super) fn set_timer(&mut self, timer: Timer, after: SimDuration) {
         self.out.push(ReplicaOutput::SetTimer { timer, after });
+    }
+
+    /// By the monotonic clock.
+    pub(super) fn now(&self) -> SimTime {
+        SimTime(self.inputs.monotonic.0)
+    }
+
+    /// This replica's draws for the thing with this number.
+    pub(super) fn draws(&self, purpose: RandomPurpose, number: u64) -> RandomStream {
+        self.inputs.seed.stream(purpose, [u64::from(self.me.0), number])
     }
 
     /// True if this replica holds `key`.
@@ -129,7 +150,7 @@ pub(super) trait ReplicaProtocol {
     fn on_timer(&mut self, timer: Timer, ctx: &mut ReplicaContext);
 
     /// Ignores commands that mean nothing under this protocol.
-    fn on_admin(&mut self, order: AdminCommand, ctx: &mut ReplicaContext);
+    fn on_admin(&mut self, _order: AdminCommand, _ctx: &mut ReplicaContext) {}
 
     /// A clean shutdown begins: saves to disk, and tells the replicas that would otherwise wait for this one.
     fn shut_down(&mut self, ctx: &mut ReplicaContext);

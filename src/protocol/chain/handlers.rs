@@ -6,7 +6,7 @@ use crate::{
     action::ClusterSettings,
     base::{NodeId, OperationId, RandomPurpose, SimDuration},
     protocol::{
-        AdminCommand, ClientRequest, Placement, ProtocolMessage, RoleLabel, Timer,
+        ClientRequest, Placement, ProtocolMessage, RoleLabel, Timer,
         replica_protocol::{ReplicaContext, ReplicaProtocol},
     },
 };
@@ -20,8 +20,7 @@ impl ReplicaProtocol for ChainReplica {
     /// The periodic run of each replica has a phase of its own.
     fn start(&mut self, ctx: &mut ReplicaContext) {
         self.configuration = ctx.inputs.master.configuration();
-        let seed_key = [u64::from(ctx.me.0), self.cause_count];
-        let phase = ctx.inputs.seed.stream(RandomPurpose::CronPhase, seed_key).below(period(ctx).0);
+        let phase = ctx.draws(RandomPurpose::CronPhase, self.cause_count).below(period(ctx).0);
         ctx.set_timer(Timer::Periodic, SimDuration(phase));
     }
 
@@ -53,8 +52,6 @@ impl ReplicaProtocol for ChainReplica {
         self.sync_with_master(ctx);
         self.tick(ctx);
     }
-
-    fn on_admin(&mut self, _: AdminCommand, _: &mut ReplicaContext) {}
 
     fn shut_down(&mut self, ctx: &mut ReplicaContext) {
         ctx.inputs.master.on_shutdown(ctx.me);

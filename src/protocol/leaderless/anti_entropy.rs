@@ -22,18 +22,18 @@
 use std::sync::Arc;
 
 use super::{
-    DigestComparison, Digests, KeySubset, LeaderlessMessage, LeaderlessReplica, Placement, ReplicaContext,
-    Store, SyncDirection,
+    DigestComparison, Digests, KeySubset, LeaderlessMessage as Message, LeaderlessReplica, Placement,
+    ReplicaContext, Store,
     message::{KeyContents, both_replicate, find_digest, leaf_of},
 };
 use crate::{
-    action::{AntiEntropy, DigestKind},
+    action::{AntiEntropy, AntiEntropyMode, DigestKind},
     base::{KeyId, NodeId, NodeSet, RandomPurpose, Seed, mix},
     data::KeyState,
 };
 
 /// A round and the way in which data is to move in it.
-type Round = (u64, SyncDirection);
+type Round = (u64, AntiEntropyMode);
 
 impl LeaderlessReplica {
     /// Opens a round with a few random peers.
@@ -63,7 +63,7 @@ impl LeaderlessReplica {
         let peers = draws.map(move |other| NodeId::at(other + usize::from(other >= me.index())));
         let peers =
             peers.filter(move |node| selected.insert(*node)).take(usize::from(settings.fan_out).min(others));
-        ((round, SyncDirection::of(settings.style)), peers)
+        ((round, settings.style), peers)
     }
 
     /// Exchanges all data with every other replica, both ways, now (Cassandra's `nodetool repair`).
@@ -73,55 +73,46 @@ impl LeaderlessReplica {
         self.repairs += 1;
         let me = ctx.me;
         let others = (0..usize::from(ctx.inputs.placement.nodes)).map(NodeId::at).filter(|node| *node != me);
-        send_contents(others, (round, SyncDirection::PushPull), ctx);
+        send_contents(others, (round, AntiEntropyMode::PushPull), ctx);
     }
 
-    pub(super) fn on_sync(
-        &mut self,
-        from: NodeId,
-        (round, exchange): Round,
-        contents: &KeyContents,
-        ctx: &mut ReplicaContext,
-    ) {
-        if exchange.pushes() {
-            for (key, held) in contents.iter() {
-                self.apply_version(*key, held, ctx);
+    /// Stores the data that this replica lacked, and sends the data that the other side asks for.
+    pub(super) fn on_round_message(&mut self, from: NodeId, message: &Message, ctx: &mut ReplicaContext) {
+        match message {
+            Message::Sync { round, exchange, contents } => {
+                if exchange.pushes() {
+                    self.apply_contents(contents, ctx);
+                }
+                if exchange.pulls() {
+                    send_reply(from, *round, missing_at(from, contents, None, ctx), None, ctx);
+                }
             }
-        }
-        if exchange.pulls() {
-            send_reply(from, round, missing_at(from, contents, None, ctx), None, ctx);
+            Message::SyncReply { round, contents, wanted } => {
+                self.apply_contents(contents, ctx);
+                if wanted.is_some() {
+                    send_reply(from, *round, missing_at(from, contents, wanted.as_deref(), ctx), None, ctx);
+                }
+            }
+            Message::Compare(comparison) => on_compare(from, comparison, ctx),
+            _ => {}
         }
     }
 
-    /// Stores the data that this replica lacked, and sends the keys that the other side asks for.
-    pub(super) fn on_sync_reply(
-        &mut self,
-        from: NodeId,
-        round: u64,
-        (contents, wanted): (&KeyContents, Option<&KeySubset>),
-        ctx: &mut ReplicaContext,
-    ) {
+    fn apply_contents(&mut self, contents: &KeyContents, ctx: &mut ReplicaContext) {
         for (key, held) in contents.iter() {
             self.apply_version(*key, held, ctx);
-        }
-        if wanted.is_some() {
-            send_reply(from, round, missing_at(from, contents, wanted, ctx), None, ctx);
         }
     }
 }
 
 /// Sends everything that this replica holds.
-fn send_contents(
-    peers: impl IntoIterator<Item = NodeId>,
-    (round, exchange): Round,
-    ctx: &mut ReplicaContext,
-) {
+fn send_contents(peers: impl Iterator<Item = NodeId>, (round, exchange): Round, ctx: &mut ReplicaContext) {
     let contents = ctx.store.shared_contents();
-    if contents.is_empty() && exchange == SyncDirection::Push {
+    if contents.is_empty() && exchange == AntiEntropyMode::Push {
         return;
     }
     for to in peers {
-        ctx.send(to, LeaderlessMessage::Sync { round, exchange, contents: Arc::clone(&contents) });
+        ctx.send(to, Message::Sync { round, exchange, contents: Arc::clone(&contents) });
     }
 }
 
@@ -135,13 +126,13 @@ fn send_reply(
 ) {
     if wanted.is_some() || !contents.is_empty() {
         let (contents, wanted) = (contents.into(), wanted.map(Box::new));
-        ctx.send(to, LeaderlessMessage::SyncReply { round, contents, wanted });
+        ctx.send(to, Message::SyncReply { round, contents, wanted });
     }
 }
 
 fn send_digests(to: NodeId, (round, exchange): Round, digests: Digests, ctx: &mut ReplicaContext) {
     let comparison = DigestComparison { round, exchange, digests };
-    ctx.send(to, LeaderlessMessage::Compare(Arc::new(comparison)));
+    ctx.send(to, Message::Compare(Arc::new(comparison)));
 }
 
 /// Opens a comparison of the digests of single keys.
@@ -173,7 +164,7 @@ fn offer_foreign_keys(to: NodeId, round: u64, ctx: &mut ReplicaContext) {
     let (me, placement) = (ctx.me, ctx.inputs.placement);
     let is_foreign = |key| placement.is_owner(to, key) && !placement.is_owner(me, key);
     // A round of its own, so that its messages have other seed keys than the comparison of trees.
-    send_key_digests(to, (round | 1 << 62, SyncDirection::Push), is_foreign, ctx);
+    send_key_digests(to, (round | 1 << 62, AntiEntropyMode::Push), is_foreign, ctx);
 }
 
 fn send_key_digests(to: NodeId, round: Round, concerns: impl Fn(KeyId) -> bool, ctx: &mut ReplicaContext) {
@@ -185,7 +176,7 @@ fn send_key_digests(to: NodeId, round: Round, concerns: impl Fn(KeyId) -> bool, 
 }
 
 /// Takes the next step of a comparison: descends in the tree, or exchanges the keys that differ.
-pub(super) fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaContext) {
+fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaContext) {
     let placement = ctx.inputs.placement;
     let &DigestComparison { round, exchange, .. } = comparison;
     if comparison.is_root() && exchange.pulls() {

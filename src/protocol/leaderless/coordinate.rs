@@ -14,12 +14,12 @@ use std::sync::Arc;
 
 use super::{
     ClientRequest, CoordinatorAction, LeaderlessMessage, LeaderlessReplica, OperationOutcome, Placement,
-    ReplicaContext, ReplicaOutput, Timer, owners,
+    ReplicaContext, Timer, owners,
     quorum::{
         accepts_hint, count_eligible, counting_stand_ins, is_enough_alone, is_met, nearest_replicas,
         shortage, stand_ins,
     },
-    replica::PendingWrite,
+    replica::{PendingWrite, UnacknowledgedWrite, push_bounded},
 };
 use crate::{
     action::{
@@ -28,7 +28,10 @@ use crate::{
     },
     base::{KeyId, NodeId, OperationId, WriteId},
     data::{CrdtState, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version},
+    protocol::in_order::has_value,
 };
+
+const MAX_SEEN_REQUESTS: usize = 256;
 
 impl LeaderlessReplica {
     /// Executes a client's request, or forwards it to a replica that can.
@@ -59,8 +62,7 @@ impl LeaderlessReplica {
     }
 
     fn coordinate_write(&mut self, request: &ClientRequest, version: Version, ctx: &mut ReplicaContext) {
-        let (key, id, version) = (request.key, version.id, Arc::new(version));
-        ctx.out.push(ReplicaOutput::Accepted { op: request.op, version: Arc::clone(&version) });
+        let (key, id, version) = (request.key, version.id, ctx.accept(request.op, version));
         let conflicts = ctx.conflicts(key);
         let mut held = ctx.store.held(key).put(version, conflicts, ctx.inputs.settings.truncate_at);
         let is_applied = self.apply_version(key, &held, ctx);
@@ -84,11 +86,10 @@ impl LeaderlessReplica {
             None => CrdtState::after_disk_loss(kind, key),
         };
         version.context = before.seen().clone();
-        let (id, version) = (version.id, Arc::new(version));
+        let version = ctx.accept(request.op, version);
         let after = KeyState::Crdt(Arc::new(before.with_update(update, &version)));
-        ctx.out.push(ReplicaOutput::Accepted { op: request.op, version });
         let is_applied = self.apply_version(key, &after, ctx);
-        self.replicate(request, id, (&after, is_applied), ctx);
+        self.replicate(request, version.id, (&after, is_applied), ctx);
     }
 
     /// Sends the new state to the other replicas, and answers once enough of them have it.
@@ -133,7 +134,10 @@ impl LeaderlessReplica {
                 }
             }
         }
-        self.track_acks((op, cause), (key, held), sent_to, ctx);
+        if !sent_to.is_empty() {
+            let write = UnacknowledgedWrite { cause, key, held: held.clone(), replicas: sent_to, attempt: 1 };
+            self.track_acks(op, write, ctx);
+        }
     }
 
     /// `to` is believed down: sends the write to its stand-in, or keeps a hint. Returns false if the rules
@@ -147,7 +151,7 @@ impl LeaderlessReplica {
     ) -> bool {
         let ClientRequest { op, cause, key, .. } = *request;
         if let Some((node, instead_of)) = stand_ins.iter().find(|(_, target)| *target == to).copied() {
-            record_action(op, key, CoordinatorAction::StoodIn { node, instead_of }, ctx);
+            ctx.record_action(op, key, CoordinatorAction::StoodIn { node, instead_of });
             if node != ctx.me {
                 let (held, instead_of) = (held.clone(), Some(instead_of));
                 ctx.send(node, LeaderlessMessage::Write { op, key, held, attempt: 0, instead_of });
@@ -214,7 +218,8 @@ impl LeaderlessReplica {
     pub(super) fn on_forward(&mut self, request: &ClientRequest, ctx: &mut ReplicaContext) {
         let ClientRequest { op, cause, timeout, .. } = *request;
         // A link may deliver twice.
-        if self.seen_requests.insert((op, cause)) {
+        if !self.seen_requests.contains(&(op, cause)) {
+            push_bounded(&mut self.seen_requests, (op, cause), MAX_SEEN_REQUESTS);
             self.coordinate(request, ctx);
             ctx.set_timer(Timer::GiveUp { op, cause }, timeout);
         }
@@ -223,8 +228,7 @@ impl LeaderlessReplica {
 
 /// True if a delete needs a revision to delete, and this replica shows none (`PouchDB` 9.0 answers 404).
 fn has_no_revision_to_delete(key: KeyId, ctx: &ReplicaContext) -> bool {
-    ctx.conflicts(key).keeps_revisions()
-        && ctx.store.held(key).versions().iter().all(|version| version.value.is_tombstone())
+    ctx.conflicts(key).keeps_revisions() && !has_value(ctx.store.held(key))
 }
 
 /// The version of a client's write, with the context that the client or this replica has seen.
@@ -283,17 +287,8 @@ fn forward(request: &ClientRequest, ctx: &mut ReplicaContext) {
         let answer = OperationOutcome::Unavailable { required: block_for.count, alive: 0 };
         return reply(op, client, answer, ctx);
     };
-    record_action(op, key, CoordinatorAction::Forwarded { to }, ctx);
+    ctx.record_action(op, key, CoordinatorAction::Forwarded { to });
     ctx.send(to, LeaderlessMessage::Forward(Arc::new(request.clone())));
-}
-
-pub(super) fn record_action(
-    op: OperationId,
-    key: KeyId,
-    effort: CoordinatorAction,
-    ctx: &mut ReplicaContext,
-) {
-    ctx.out.push(ReplicaOutput::CoordinatorActed { op, key, effort });
 }
 
 /// Answers a client, through the replica that it asked.

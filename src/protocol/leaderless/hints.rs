@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     action::HintHolder,
-    base::{KeyId, NodeId, OperationId, SimDuration},
+    base::{KeyId, NodeId, OperationId},
     data::{KeyState, MergeOutcome},
 };
 
@@ -36,15 +36,8 @@ impl LeaderlessReplica {
         let rules = ctx.inputs.settings.protocol.hints().filter(|_| can_hint(target, ctx.inputs));
         let (Some(rules), Some(write)) = (rules, held.newest()) else { return false };
         self.hints.replay_every = rules.replay_every;
-        let since = ctx.inputs.monotonic;
-        let hint = self.hints.hints.entry((target, key)).or_insert(Hint {
-            cause,
-            held: KeyState::Empty,
-            on_disk: KeyState::Empty,
-            is_file_closed: false,
-            since,
-            attempt: 0,
-        });
+        let since = ctx.now();
+        let hint = self.hints.hints.entry((target, key)).or_insert(Hint { cause, since, ..Hint::default() });
         let conflicts = ctx.conflicts(key);
         if let MergeOutcome::Stored { over } = hint.held.merge(held, conflicts) {
             (hint.cause, hint.attempt) = (cause, 0);
@@ -89,7 +82,7 @@ impl LeaderlessReplica {
     fn expire_hints(&mut self, ctx: &mut ReplicaContext) {
         let Some(rules) = ctx.inputs.settings.protocol.tombstones() else { return };
         self.hints.hints.retain(|(target, key), hint| {
-            let is_safe = ctx.inputs.monotonic.0.saturating_sub(hint.since.0) < rules.gc_grace.0;
+            let is_safe = ctx.now().since(hint.since) < rules.gc_grace;
             if let (false, Some(write)) = (is_safe, hint.held.newest()) {
                 ctx.out.push(ReplicaOutput::HintExpired { target: *target, key: *key, write });
             }
@@ -123,10 +116,5 @@ impl LeaderlessReplica {
     /// How many hints a crash would lose, in full or in part.
     pub(crate) fn hints_in_memory(&self) -> usize {
         self.hints.hints.values().filter(|hint| hint.held != hint.on_disk).count()
-    }
-
-    /// When this hint came, by the monotonic clock.
-    pub(crate) fn hint_since(&self, target: NodeId, key: KeyId) -> Option<SimDuration> {
-        self.hints.hints.get(&(target, key)).map(|hint| hint.since)
     }
 }

@@ -8,7 +8,11 @@ use crate::{
     data::{KeyState, Version},
     protocol::{
         ProtocolMessage, Replica,
-        leaderless::{LeaderlessMessage as Message, causal::has_no_dependencies, tombstones::is_purgeable},
+        leaderless::{
+            LeaderlessMessage as Message,
+            causal::{DependencyCheck, has_no_dependencies},
+            tombstones::is_purgeable,
+        },
     },
     sim::{NetworkMessage, Simulation},
 };
@@ -48,11 +52,13 @@ pub(crate) fn brings_new_data(
 impl Simulation {
     /// True if `node` would store anything of `held`, with the dependencies that it has now.
     pub(crate) fn is_new_to(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
-        let placement = self.placement();
-        placement.is_owner(node, key) && {
-            let ready = self.replica_at(node).store().deliverable(held, placement, self.settings());
-            self.would_store(node, key, &ready)
-        }
+        self.is_owner(node, key)
+            && self.would_store(node, key, &self.dependency_check(node).deliverable(held))
+    }
+
+    pub(crate) fn dependency_check(&self, node: NodeId) -> DependencyCheck<'_> {
+        let store = self.replica_at(node).store();
+        DependencyCheck { store, placement: self.placement(), settings: self.settings() }
     }
 
     fn would_store(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
@@ -70,7 +76,7 @@ impl Simulation {
             return false;
         }
         let coming = contents.iter().map(|(key, held)| (*key, held)).chain(replica.leaderless().held_back());
-        let ready = replica.store().deliverable_together(coming, self.placement(), self.settings());
+        let ready = self.dependency_check(node).deliverable_together(coming);
         ready.iter().any(|(key, held)| self.would_store(node, *key, held))
     }
 
@@ -79,7 +85,9 @@ impl Simulation {
     pub(crate) fn has_pending_deliveries(&self) -> bool {
         self.node_ids().filter(|node| self.is_up(*node)).any(|node| {
             let state = self.replica_at(node).leaderless();
-            let mut kept = state.hints().chain(state.potential_hints()).chain(state.unacknowledged_writes());
+            let unacknowledged =
+                state.hints.candidates.by_replica().chain(state.retransmissions.by_replica());
+            let mut kept = state.hints().chain(unacknowledged);
             state.repairing_reads(&self.settings().protocol).next().is_some()
                 || kept.any(|(to, key, held)| {
                     self.can_reach(node, to) && held.digest() != self.held(to, key).digest()
@@ -132,8 +140,8 @@ impl Simulation {
         let keeps = |replica: &Replica| {
             let state = replica.leaderless();
             let waiting = state.held_back().map(|(key, held)| (replica.id, key, held));
-            let again = state.unacknowledged_writes().filter(|_| rules.retransmit().is_some());
-            let hints = state.potential_hints().filter(|_| rules.hints().is_some());
+            let again = state.retransmissions.by_replica().filter(|_| rules.retransmit().is_some());
+            let hints = state.hints.candidates.by_replica().filter(|_| rules.hints().is_some());
             waiting
                 .chain(again)
                 .chain(hints)
@@ -172,23 +180,17 @@ impl Simulation {
             })
     }
 
-    /// True if a hint is older than the grace of tombstones. Its holder will delete it.
-    fn is_hint_expired(&self, holder: &Replica, target: NodeId, key: KeyId) -> bool {
-        let rules = self.settings().protocol.tombstones();
-        rules
-            .zip(holder.leaderless().hint_since(target, key))
-            .is_some_and(|(rules, since)| self.monotonic().0.saturating_sub(since.0) >= rules.gc_grace.0)
-    }
-
     /// True if a replica keeps `write` as a hint for a target that lacks it. The holder may be down.
     pub fn is_hinted(&self, write: &Version) -> bool {
-        self.nodes().iter().any(|node| {
-            node.replica.leaderless().hints().any(|(to, key, held)| {
-                key == write.key
-                    && held.contains(write)
-                    && self.is_new_to(to, key, held)
-                    && !self.is_hint_expired(&node.replica, to, key)
-            })
+        let (now, rules) = (self.position().at, self.settings().protocol.tombstones());
+        let mut hints = self.nodes().iter().flat_map(|node| &node.replica.leaderless().hints.hints);
+        hints.any(|(&(to, key), hint)| {
+            // The holder will delete a hint that is older than the grace of tombstones.
+            let is_expired = rules.is_some_and(|rules| now.since(hint.since) >= rules.gc_grace);
+            key == write.key
+                && hint.held.contains(write)
+                && !is_expired
+                && self.is_new_to(to, key, &hint.held)
         })
     }
 }

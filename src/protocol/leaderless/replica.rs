@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     action::{LeaderlessPolicy, RequiredResponses},
-    base::{KeyId, NodeId, OperationId, OperationTable, Seed, SimDuration},
+    base::{KeyId, NodeId, OperationId, OperationTable, Seed, SimDuration, SimTime},
     data::KeyState,
 };
 
@@ -22,7 +22,8 @@ pub struct LeaderlessReplica {
     pub(super) pending_writes: OperationTable<PendingWrite>,
     /// Reads with a waiting client, and answered ones that still repair.
     pub(super) pending_reads: OperationTable<PendingRead>,
-    pub(super) seen_requests: RequestDeduplicator,
+    /// The last forwarded requests, by operation and seed key, so that a duplicate is not executed again.
+    pub(super) seen_requests: VecDeque<(OperationId, u64)>,
     pub(super) retransmissions: OperationTable<UnacknowledgedWrite>,
     /// Received versions that wait for their dependencies, oldest first.
     pub(super) held_back: Vec<HeldBackVersion>,
@@ -35,6 +36,14 @@ pub struct LeaderlessReplica {
     pub(super) round: u64,
     /// Counts the full repairs.
     pub(super) repairs: u64,
+}
+
+/// Appends `item`, and keeps the last `limit` items.
+pub(super) fn push_bounded<T>(recent: &mut VecDeque<T>, item: T, limit: usize) {
+    if recent.len() == limit {
+        recent.pop_front();
+    }
+    recent.push_back(item);
 }
 
 impl LeaderlessReplica {
@@ -74,26 +83,6 @@ pub(super) struct PendingWrite {
     pub(super) answer: OperationOutcome,
 }
 
-/// The last forwarded requests, so that a duplicate is not executed again.
-#[derive(Debug, Clone, Default)]
-pub(super) struct RequestDeduplicator(VecDeque<(OperationId, u64)>);
-
-const MAX_SEEN_REQUESTS: usize = 256;
-
-impl RequestDeduplicator {
-    /// Returns false for a duplicate. A request is known by its operation and its seed key.
-    pub(super) fn insert(&mut self, request: (OperationId, u64)) -> bool {
-        if self.0.contains(&request) {
-            return false;
-        }
-        if self.0.len() == MAX_SEEN_REQUESTS {
-            self.0.pop_front();
-        }
-        self.0.push_back(request);
-        true
-    }
-}
-
 /// A write that some replicas have not acknowledged.
 #[derive(Debug, Clone)]
 pub(super) struct UnacknowledgedWrite {
@@ -116,7 +105,8 @@ impl OperationTable<UnacknowledgedWrite> {
         }
     }
 
-    fn by_replica(&self) -> impl Iterator<Item = (NodeId, KeyId, &KeyState)> {
+    /// Each write for each replica that has not acknowledged it: receiver, key and data.
+    pub(super) fn by_replica(&self) -> impl Iterator<Item = (NodeId, KeyId, &KeyState)> {
         self.iter().flat_map(|(_, write)| write.replicas.iter().map(|node| (*node, write.key, &write.held)))
     }
 }
@@ -143,7 +133,7 @@ pub(super) struct HintStore {
     pub(super) candidates: OperationTable<UnacknowledgedWrite>,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Hint {
     /// The seed key of the newest write in it.
     pub(super) cause: u64,
@@ -153,7 +143,7 @@ pub(super) struct Hint {
     /// True if the hint can be sent. Closing the file takes a round of its own.
     pub(super) is_file_closed: bool,
     /// When it came, by the monotonic clock.
-    pub(super) since: SimDuration,
+    pub(super) since: SimTime,
     /// How often it has been sent.
     pub(super) attempt: u32,
 }
@@ -198,7 +188,7 @@ pub(super) struct PendingRead {
     pub(super) merged: KeyState,
     pub(super) stage: ReadStage,
     /// When it began, by the monotonic clock.
-    pub(super) since: SimDuration,
+    pub(super) since: SimTime,
     /// Counts the repairs sent.
     pub(super) repairs: u32,
 }
@@ -270,20 +260,15 @@ impl PendingRead {
 }
 
 impl LeaderlessReplica {
-    /// Follows a write that was just sent to `replicas`. Those that stay silent get a hint at the time-out
+    /// Follows a write that was just sent. Replicas that stay silent get a hint at the time-out
     /// (Cassandra, "Hints"), or the write again, as the rules say.
     pub(super) fn track_acks(
         &mut self,
-        (op, cause): (OperationId, u64),
-        (key, held): (KeyId, &KeyState),
-        replicas: Vec<NodeId>,
+        op: OperationId,
+        write: UnacknowledgedWrite,
         ctx: &mut ReplicaContext,
     ) {
-        if replicas.is_empty() {
-            return;
-        }
-        let settings = ctx.inputs.settings;
-        let write = UnacknowledgedWrite { cause, key, held: held.clone(), replicas, attempt: 1 };
+        let (settings, cause) = (ctx.inputs.settings, write.cause);
         if settings.protocol.hints().is_some() {
             self.hints.candidates.insert(op, write.clone());
             ctx.set_timer(Timer::WriteTimeout { op, cause }, settings.timeout);
@@ -311,15 +296,5 @@ impl LeaderlessReplica {
         write.attempt += 1;
         self.retransmissions.insert(op, write);
         ctx.set_timer(Timer::Retransmit { op, cause }, after);
-    }
-
-    /// Writes that this replica will send again: receiver, key and data.
-    pub(crate) fn unacknowledged_writes(&self) -> impl Iterator<Item = (NodeId, KeyId, &KeyState)> {
-        self.retransmissions.by_replica()
-    }
-
-    /// As [`Self::hints`], for writes that may still become hints.
-    pub(crate) fn potential_hints(&self) -> impl Iterator<Item = (NodeId, KeyId, &KeyState)> {
-        self.hints.candidates.by_replica()
     }
 }

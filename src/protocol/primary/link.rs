@@ -1,10 +1,17 @@
 //! The two ends of a connection between a replica and its primary, and the timers of a member.
 
 use super::ConnectionState;
-use crate::base::{LocalTime, NodeId, OperationId};
+use crate::base::{NodeId, OperationId, SimTime};
 
 /// The number of a connection, unique for the replica that opens it.
 pub type ConnectionId = u64;
+
+/// A connection, and the member at its other end.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct PeerLink {
+    pub(super) node: NodeId,
+    pub(super) session: ConnectionId,
+}
 
 /// The primary's end: a replica that follows it.
 #[derive(Debug, Clone, Copy)]
@@ -16,23 +23,26 @@ pub(super) struct Follower {
     /// False while `acked` is only the offset at which the connection began.
     pub(super) has_acked: bool,
     /// When its last acknowledgement came.
-    pub(super) last_heard: LocalTime,
+    pub(super) last_heard: SimTime,
 }
 
-/// The primary's end while it copies all data for a replica.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct RunningResync {
-    pub(super) node: NodeId,
-    pub(super) session: ConnectionId,
-    pub(super) since: LocalTime,
+impl Follower {
+    pub(super) fn link(&self) -> PeerLink {
+        PeerLink { node: self.node, session: self.session }
+    }
 }
 
 /// The replica's end.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum UpstreamConnection {
+    #[default]
     Down,
-    Connecting { session: ConnectionId },
-    Up { session: ConnectionId },
+    Connecting {
+        session: ConnectionId,
+    },
+    Up {
+        session: ConnectionId,
+    },
 }
 
 impl UpstreamConnection {

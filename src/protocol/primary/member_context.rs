@@ -7,7 +7,7 @@ use std::{
 
 use crate::{
     action::{PrimaryPolicy, SingleWriteRegion},
-    base::{LocalTime, NodeId, SimDuration},
+    base::{NodeId, SimDuration},
     data::Version,
     protocol::{ReplicaOutput, Timer, replica_of, replica_protocol::ReplicaContext},
 };
@@ -36,12 +36,7 @@ impl DerefMut for MemberContext<'_, '_, '_> {
     }
 }
 
-impl<'a> MemberContext<'_, '_, 'a> {
-    /// By the monotonic clock.
-    pub(super) fn now(&self) -> LocalTime {
-        LocalTime(i64::try_from(self.inputs.monotonic.0).unwrap_or(i64::MAX))
-    }
-
+impl MemberContext<'_, '_, '_> {
     pub(super) fn send(&mut self, to: NodeId, message: ReplicaSetMessage) {
         if to == self.me {
             self.local_messages.push_back(message);
@@ -68,29 +63,20 @@ impl<'a> MemberContext<'_, '_, 'a> {
 
     /// The rules of the regions if they share one log; `None` if each accepts writes, or if there are no
     /// regions.
-    pub(super) fn one_log(&self) -> Option<&'a SingleWriteRegion> {
-        self.policy.regions.as_ref()?.one_log()
+    pub(super) fn one_log(&self) -> Option<SingleWriteRegion> {
+        self.policy.regions.as_ref()?.one_log
     }
 
     /// True if every region accepts writes. Then stamps decide between them, and a leader confirms its role
     /// before a strong read.
     pub(super) fn uses_timestamps(&self) -> bool {
-        self.policy.regions.as_ref().is_some_and(|regions| regions.one_log().is_none())
-    }
-
-    pub(super) fn region_of(&self, node: NodeId) -> Option<usize> {
-        self.policy.groups.iter().position(|group| group.members.contains(&node))
+        self.policy.regions.as_ref().is_some_and(|regions| regions.one_log.is_none())
     }
 
     /// True if region `home` sends `version` to others: with one log every write, otherwise those that it
     /// accepted itself.
     pub(super) fn ships(&self, version: &Version, home: usize) -> bool {
         let (accepted_by, _) = replica_of(version.dot.node, self.inputs.placement.nodes);
-        self.one_log().is_some() || self.region_of(accepted_by) == Some(home)
+        self.one_log().is_some() || self.policy.group_index(accepted_by) == home
     }
-}
-
-/// The time from `earlier` to `now`.
-pub(super) fn elapsed(now: LocalTime, earlier: LocalTime) -> SimDuration {
-    SimDuration(u64::try_from(now.0.saturating_sub(earlier.0)).unwrap_or(0))
 }

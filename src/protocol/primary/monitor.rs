@@ -19,13 +19,13 @@ use std::cmp::Reverse;
 
 use crate::{
     action::MonitorRules,
-    base::{LocalTime, NodeId, RandomPurpose, SimDuration},
+    base::{NodeId, RandomPurpose, SimDuration, SimTime},
     protocol::Liveness,
 };
 
 use super::{
     ElectionKind, MemberReport, MemberRole, MemberTimer, ReplicaSetMessage as Message, ReplicationEvent,
-    member_context::{MemberContext, elapsed},
+    member_context::MemberContext,
 };
 
 /// After this time without success a monitor gives up an attempt, and may try again.
@@ -41,7 +41,7 @@ const DEMOTION_DELAY: SimDuration = SimDuration::secs(8);
 /// How long another monitor's opinion counts (Sentinel: five times the period of asking).
 const OPINION_LIFETIME: SimDuration = SimDuration::secs(5);
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Monitor {
     // These outlive a crash.
     /// The newest term that it knows.
@@ -52,71 +52,50 @@ pub(super) struct Monitor {
     primary: NodeId,
     config_epoch: u64,
     // A crash loses these.
-    /// By index in the group.
     members: Vec<MonitoredMember>,
     /// The other monitors that believe the primary down, and when they said so.
-    agreeing: Vec<(NodeId, LocalTime)>,
+    agreeing: Vec<(NodeId, SimTime)>,
     /// True if a quorum of monitors agrees that the primary is down.
     is_objectively_down: bool,
     attempt: Option<FailoverAttempt>,
     /// It starts no attempt before this time.
-    not_before: LocalTime,
+    not_before: SimTime,
     round: u64,
-    last_run: LocalTime,
+    last_run: SimTime,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 struct MonitoredMember {
-    last_heard: LocalTime,
+    node: NodeId,
+    last_heard: SimTime,
     report: Option<MemberReport>,
     opinion: Liveness,
     /// `None`: the monitor has not checked the role since the last change of primary.
-    last_role_check: Option<LocalTime>,
+    last_role_check: Option<SimTime>,
     /// Since when the member wrongly believes that it is primary.
-    claims_primary_since: Option<LocalTime>,
-}
-
-impl MonitoredMember {
-    fn from(now: LocalTime) -> Self {
-        Self {
-            last_heard: now,
-            report: None,
-            opinion: Liveness::Up,
-            last_role_check: None,
-            claims_primary_since: None,
-        }
-    }
+    claims_primary_since: Option<SimTime>,
 }
 
 #[derive(Debug, Clone)]
 struct FailoverAttempt {
     term: u64,
-    since: LocalTime,
+    since: SimTime,
     votes: Vec<NodeId>,
     /// The member that this monitor has promoted.
     promoted: Option<NodeId>,
 }
 
 impl Monitor {
-    pub(super) fn new(primary: NodeId, members: usize) -> Self {
-        Self {
-            epoch: 1,
-            voted_epoch: 1,
-            primary,
-            config_epoch: 1,
-            members: vec![MonitoredMember::from(LocalTime(0)); members],
-            agreeing: Vec::new(),
-            is_objectively_down: false,
-            attempt: None,
-            not_before: LocalTime(0),
-            round: 0,
-            last_run: LocalTime(0),
-        }
+    pub(super) fn new(primary: NodeId, group: &[NodeId]) -> Self {
+        let members = group.iter().map(|&node| MonitoredMember { node, ..Default::default() }).collect();
+        Self { epoch: 1, voted_epoch: 1, primary, config_epoch: 1, members, ..Self::default() }
     }
 
     /// Starts, or starts again after a crash: believes every member up.
-    pub(super) fn start(&mut self, now: LocalTime) {
-        self.members.fill(MonitoredMember::from(now));
+    pub(super) fn start(&mut self, now: SimTime) {
+        for member in &mut self.members {
+            *member = MonitoredMember { node: member.node, last_heard: now, ..Default::default() };
+        }
         self.forget_failover();
         self.not_before = now;
         self.last_run = now;
@@ -129,18 +108,11 @@ impl Monitor {
     }
 
     /// Ignores messages for members, and opinions of an earlier primary.
-    pub(super) fn on_message(
-        &mut self,
-        from: NodeId,
-        message: &Message,
-        group: &[NodeId],
-        ctx: &mut MemberContext,
-    ) {
+    pub(super) fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut MemberContext) {
         match message {
-            Message::Report { report, .. } => self.on_report(from, *report, group, ctx),
+            Message::Report { report, .. } => self.on_report(from, *report, ctx),
             Message::AskDown { round, primary } => {
-                let is_same = *primary == self.primary;
-                let opinion = if is_same { self.opinion_of(*primary, group) } else { Liveness::Up };
+                let opinion = if *primary == self.primary { self.opinion_of_primary() } else { Liveness::Up };
                 ctx.send(from, Message::Opinion { round: *round, primary: *primary, opinion });
             }
             Message::Opinion { primary, opinion, .. } if *primary == self.primary => {
@@ -150,19 +122,19 @@ impl Monitor {
                 }
             }
             Message::RequestVote { term, .. } => self.vote(from, *term, ctx),
-            Message::Vote { term, is_granted: true, .. } => self.count_vote(from, *term, group, ctx),
+            Message::Vote { term, is_granted: true, .. } => self.count_vote(from, *term, ctx),
             _ => {}
         }
     }
 
-    fn opinion_of(&self, node: NodeId, group: &[NodeId]) -> Liveness {
-        let index = group.iter().position(|member| *member == node);
-        index.map_or(Liveness::Up, |index| self.members[index].opinion)
+    fn opinion_of_primary(&self) -> Liveness {
+        let primary = self.members.iter().find(|member| member.node == self.primary);
+        primary.map_or(Liveness::Up, |member| member.opinion)
     }
 
     /// A member answered a probe.
-    fn on_report(&mut self, from: NodeId, report: MemberReport, group: &[NodeId], ctx: &mut MemberContext) {
-        let Some(index) = group.iter().position(|member| *member == from) else { return };
+    fn on_report(&mut self, from: NodeId, report: MemberReport, ctx: &mut MemberContext) {
+        let Some(index) = self.members.iter().position(|member| member.node == from) else { return };
         let member = &mut self.members[index];
         member.last_heard = ctx.now();
         member.report = Some(report);
@@ -170,8 +142,7 @@ impl Monitor {
             member.opinion = Liveness::Up;
             ctx.emit(ReplicationEvent::Trusted { node: from });
         }
-        let primary = if let MemberRole::Replica { of } = report.role { of } else { Some(from) };
-        if let Some(primary) = primary.filter(|_| report.term > self.config_epoch) {
+        if let Some(primary) = report.role.primary(from).filter(|_| report.term > self.config_epoch) {
             self.primary = primary;
             self.config_epoch = report.term;
             self.epoch = self.epoch.max(report.term);
@@ -187,13 +158,13 @@ impl Monitor {
     /// writes, and all of them are lost.
     fn check_role(&mut self, node: NodeId, index: usize, report: MemberReport, ctx: &mut MemberContext) {
         let (now, member) = (ctx.now(), &mut self.members[index]);
-        if member.last_role_check.is_some_and(|last| elapsed(now, last) < ROLE_CHECK_PERIOD) {
+        if member.last_role_check.is_some_and(|last| now.since(last) < ROLE_CHECK_PERIOD) {
             return;
         }
         member.last_role_check = Some(now);
         if report.role != MemberRole::Primary || node == self.primary {
             member.claims_primary_since = None;
-        } else if elapsed(now, *member.claims_primary_since.get_or_insert(now)) > DEMOTION_DELAY {
+        } else if now.since(*member.claims_primary_since.get_or_insert(now)) > DEMOTION_DELAY {
             self.send_follow(node, ctx);
         }
     }
@@ -205,46 +176,46 @@ impl Monitor {
     }
 
     /// The periodic run: probes all members, and considers a failover if the primary is silent.
-    pub(super) fn on_timer(&mut self, group: &[NodeId], ctx: &mut MemberContext) {
+    pub(super) fn on_timer(&mut self, ctx: &mut MemberContext) {
         let Some(monitors) = ctx.policy.monitors() else { return };
         let (now, period) = (ctx.now(), monitors.period());
         // A monitor that waits for its next attempt wakes exactly then, and not at its next round. Otherwise
         // monitors with the same rounds would compete for ever. (Sentinel varies the period of its timer for
         // the same reason.)
-        let wait = u64::try_from(self.not_before.0.saturating_sub(now.0)).unwrap_or(0);
-        let waits = self.is_objectively_down && (1..period.0).contains(&wait);
-        ctx.set_timer(MemberTimer::Monitor, if waits { SimDuration(wait) } else { period });
+        let wait = self.not_before.since(now);
+        let waits = self.is_objectively_down && (1..period.0).contains(&wait.0);
+        ctx.set_timer(MemberTimer::Monitor, if waits { wait } else { period });
         // The monitor itself was paused, and knows nothing about the time in between (Sentinel: TILT).
-        if elapsed(now, self.last_run) > SimDuration(period.0 * 2) {
+        if now.since(self.last_run) > SimDuration(period.0 * 2) {
             self.members.iter_mut().for_each(|member| member.last_heard = now);
         }
         self.last_run = now;
         self.round += 1;
-        for node in group {
-            ctx.send(*node, Message::Probe { round: self.round });
+        for member in &self.members {
+            ctx.send(member.node, Message::Probe { round: self.round });
         }
-        for (node, member) in group.iter().zip(&mut self.members) {
-            let is_silent = elapsed(now, member.last_heard) >= monitors.down_after;
-            if *node != ctx.me && member.opinion == Liveness::Up && is_silent {
+        for member in &mut self.members {
+            let is_silent = now.since(member.last_heard) >= monitors.down_after;
+            if member.node != ctx.me && member.opinion == Liveness::Up && is_silent {
                 member.opinion = Liveness::Down;
-                ctx.emit(ReplicationEvent::Suspected { node: *node });
+                ctx.emit(ReplicationEvent::Suspected { node: member.node });
             }
         }
-        match self.opinion_of(self.primary, group) {
-            Liveness::Down => self.consider_failover(monitors, group, ctx),
+        match self.opinion_of_primary() {
+            Liveness::Down => self.consider_failover(monitors, ctx),
             Liveness::Up => {
                 self.is_objectively_down = false;
                 self.agreeing.clear();
-                self.redirect_replicas(group, ctx);
+                self.redirect_replicas(ctx);
             }
         }
     }
 
     /// Asks the other monitors about the primary, and starts a failover once a quorum believes it down.
-    fn consider_failover(&mut self, monitors: &MonitorRules, group: &[NodeId], ctx: &mut MemberContext) {
+    fn consider_failover(&mut self, monitors: &MonitorRules, ctx: &mut MemberContext) {
         let now = ctx.now();
         send_to_others(monitors, &Message::AskDown { round: self.round, primary: self.primary }, ctx);
-        self.agreeing.retain(|(_, at)| elapsed(now, *at) <= OPINION_LIFETIME);
+        self.agreeing.retain(|(_, at)| now.since(*at) <= OPINION_LIFETIME);
         let agreeing = u16::try_from(1 + self.agreeing.len()).unwrap_or(u16::MAX);
         let was_objectively_down = self.is_objectively_down;
         self.is_objectively_down = agreeing >= monitors.quorum;
@@ -254,15 +225,15 @@ impl Monitor {
         if !was_objectively_down {
             ctx.emit(ReplicationEvent::AgreedDown { node: self.primary, agreeing });
         }
-        if self.attempt.as_ref().is_some_and(|attempt| elapsed(now, attempt.since) >= RETRY_AFTER) {
+        if self.attempt.as_ref().is_some_and(|attempt| now.since(attempt.since) >= RETRY_AFTER) {
             self.attempt = None;
         }
         if self.attempt.is_none() && now >= self.not_before {
-            self.start_failover(monitors, group, ctx);
+            self.start_failover(monitors, ctx);
         }
     }
 
-    fn start_failover(&mut self, monitors: &MonitorRules, group: &[NodeId], ctx: &mut MemberContext) {
+    fn start_failover(&mut self, monitors: &MonitorRules, ctx: &mut MemberContext) {
         self.epoch += 1;
         let term = self.epoch;
         self.voted_epoch = term;
@@ -270,15 +241,13 @@ impl Monitor {
         self.delay_next_attempt(term, ctx);
         let request = Message::RequestVote { term, last: (0, 0), from: ElectionKind::Monitor };
         send_to_others(monitors, &request, ctx);
-        self.fail_over_if_authorised(group, ctx);
+        self.fail_over_if_authorised(ctx);
     }
 
     /// A monitor that starts an attempt, or votes for another's, waits before its own next attempt.
     fn delay_next_attempt(&mut self, term: u64, ctx: &MemberContext) {
-        let seed_key = [u64::from(ctx.me.0), term << 1 | 1];
-        let mut stream = ctx.inputs.seed.stream(RandomPurpose::ElectionDelay, seed_key);
-        let pause = RETRY_AFTER.0 + stream.below(MAX_JITTER.0);
-        self.not_before = LocalTime(ctx.now().0.saturating_add(i64::try_from(pause).unwrap_or(i64::MAX)));
+        let jitter = ctx.draws(RandomPurpose::ElectionDelay, term << 1 | 1).below(MAX_JITTER.0);
+        self.not_before = ctx.now() + RETRY_AFTER + SimDuration(jitter);
     }
 
     /// Another monitor asks for a vote.
@@ -293,19 +262,19 @@ impl Monitor {
         ctx.send(from, Message::Vote { term, is_granted, from: ElectionKind::Monitor });
     }
 
-    fn count_vote(&mut self, from: NodeId, term: u64, group: &[NodeId], ctx: &mut MemberContext) {
+    fn count_vote(&mut self, from: NodeId, term: u64, ctx: &mut MemberContext) {
         if let Some(attempt) = &mut self.attempt
             && attempt.term == term
             && !attempt.votes.contains(&from)
         {
             attempt.votes.push(from);
-            self.fail_over_if_authorised(group, ctx);
+            self.fail_over_if_authorised(ctx);
         }
     }
 
-    fn fail_over_if_authorised(&mut self, group: &[NodeId], ctx: &mut MemberContext) {
+    fn fail_over_if_authorised(&mut self, ctx: &mut MemberContext) {
         let needed = ctx.policy.monitors().map_or(usize::MAX, MonitorRules::required_votes);
-        let candidate = self.best_candidate(group, ctx);
+        let candidate = self.best_candidate(ctx);
         let Some(attempt) = &mut self.attempt else { return };
         if attempt.promoted.is_some() || attempt.votes.len() < needed {
             return;
@@ -323,23 +292,24 @@ impl Monitor {
 
     /// The best replica: the one with the lowest priority (0 never), then the highest offset, then the
     /// smallest run id.
-    fn best_candidate(&self, group: &[NodeId], ctx: &MemberContext) -> Option<NodeId> {
-        let candidates = group.iter().zip(&self.members).filter_map(|(node, member)| {
+    fn best_candidate(&self, ctx: &MemberContext) -> Option<NodeId> {
+        let candidates = self.members.iter().filter_map(|member| {
             let report = member.report.filter(|report| report.role != MemberRole::Primary)?;
-            let priority = ctx.policy.priority(*node);
-            let is_eligible = priority > 0 && *node != self.primary && member.opinion == Liveness::Up;
-            is_eligible.then_some((priority, Reverse(report.offset), report.run_id, *node))
+            let priority = ctx.policy.priority(member.node);
+            let is_eligible = priority > 0 && member.node != self.primary && member.opinion == Liveness::Up;
+            is_eligible.then_some((priority, Reverse(report.offset), report.run_id, member.node))
         });
         candidates.min().map(|(_, _, _, node)| node)
     }
 
     /// Orders replicas that follow another primary, or none, to follow the present one.
-    fn redirect_replicas(&self, group: &[NodeId], ctx: &mut MemberContext) {
-        for (node, member) in group.iter().zip(&self.members) {
-            let report = member.report.filter(|_| member.opinion == Liveness::Up && *node != self.primary);
+    fn redirect_replicas(&self, ctx: &mut MemberContext) {
+        for member in &self.members {
+            let report =
+                member.report.filter(|_| member.opinion == Liveness::Up && member.node != self.primary);
             let Some(MemberReport { role: MemberRole::Replica { of }, term, .. }) = report else { continue };
             if of != Some(self.primary) && term <= self.config_epoch {
-                self.send_follow(*node, ctx);
+                self.send_follow(member.node, ctx);
             }
         }
     }

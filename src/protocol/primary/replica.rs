@@ -4,16 +4,16 @@ use std::sync::Arc;
 
 use crate::{
     action::{Durability, FailoverMode, PrimaryPolicy},
-    base::{LocalTime, NodeId, OperationTable, RandomPurpose, Seed, SimDuration, WriteId},
+    base::{NodeId, OperationTable, RandomPurpose, Seed, SimDuration, SimTime, WriteId},
     data::Version,
     protocol::{ClientRequest, actor},
 };
 
 use super::{
-    ConnectionId, ElectionKind, EpochHistory, FollowerState, LeaderEpoch, MemberReport, MemberRole,
-    MemberState, MemberTimer, PromotionCause, ReplicaSetMessage as Message, ReplicationEvent, ReplicationId,
+    ConnectionId, DataSetInfo, ElectionKind, EpochHistory, LeaderEpoch, MemberReport, MemberRole,
+    MemberTimer, PromotionCause, ReplicaSetMessage as Message, ReplicationEvent, ReplicationId,
     ReplicationIdPair,
-    link::{Follower, RunningResync, UpstreamConnection},
+    link::{Follower, PeerLink, UpstreamConnection},
     log::ReplicationLog,
     member_context::MemberContext,
     monitor::Monitor,
@@ -25,7 +25,8 @@ use super::{
 pub struct ReplicaSetMember {
     pub(super) group: Arc<[NodeId]>,
     // These outlive a crash.
-    pub(super) role: MemberRole,
+    pub(crate) role: MemberRole,
+    /// The term of the primary that it is or follows, as far as it knows.
     pub(super) term: u64,
     pub(super) log: ReplicationLog,
     /// The offset up to which a majority has the log, as far as this member knows; never beyond the log's end.
@@ -37,8 +38,8 @@ pub struct ReplicaSetMember {
     pub(super) disk: Option<DiskSnapshot>,
     pub(super) election: ElectionState,
     pub(super) monitor: Option<Monitor>,
-    /// Only where several regions hold one table.
-    pub(super) regional: Option<Box<RegionalState>>,
+    /// Empty unless several regions hold one table.
+    pub(super) regional: RegionalState,
     /// The last writes rolled back, newest last. MongoDB keeps them in files.
     pub(super) rolled_back: Vec<WriteId>,
     pub(super) rolled_back_count: u64,
@@ -53,20 +54,19 @@ pub struct ReplicaSetMember {
     pub(super) followers: Vec<Follower>,
     pub(super) upstream: UpstreamConnection,
     /// Replicas that need all data, with their connections.
-    pub(super) awaiting_full_resync: Vec<(NodeId, ConnectionId)>,
-    pub(super) running_resyncs: Vec<RunningResync>,
+    pub(super) awaiting_full_resync: Vec<PeerLink>,
+    /// Replicas for which it copies all data, and since when.
+    pub(super) running_resyncs: Vec<(PeerLink, SimTime)>,
     pub(super) handover: Option<Box<Handover>>,
     /// By index in the group: when its last message came.
-    pub(super) last_heard: Vec<LocalTime>,
+    pub(super) last_heard: Vec<SimTime>,
 }
 
 /// The last snapshot of a member without a journal. It is always a prefix of the member's log.
 #[derive(Debug, Clone)]
 pub(super) struct DiskSnapshot {
-    pub(super) offset: u64,
+    pub(super) data: DataSetInfo,
     pub(super) contents: Arc<[Arc<Version>]>,
-    pub(super) lineage: EpochHistory,
-    pub(super) identity: ReplicationIdPair,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -74,7 +74,7 @@ pub(super) struct ElectionState {
     /// The newest term in which it has voted. Outlives a crash.
     pub(super) voted_term: u64,
     /// When it last heard from a primary, or voted.
-    pub(super) last_heard: LocalTime,
+    pub(super) last_heard: SimTime,
     /// Counts how often it has asked for pre-votes.
     pub(super) pre_vote_round: u32,
     /// The members that would elect it, and the term in which it asked them.
@@ -101,12 +101,11 @@ pub(super) struct ReplicatingWrite {
 impl ReplicaSetMember {
     /// A member at the start of a run: all hold the same data, and every replica is connected to the primary.
     pub fn new(me: NodeId, policy: &PrimaryPolicy, seed: Seed) -> Self {
-        // Every replica is in a group.
-        let group = policy.group_of(me).unwrap_or(&policy.groups[0]);
+        let group = &policy.groups[policy.group_index(me)];
         let (primary, members) = (group.initial_primary, Arc::<[NodeId]>::from(group.members.as_slice()));
         let is_primary = primary == me;
         let follower =
-            |node| Follower { node, session: 1, acked: 0, has_acked: true, last_heard: LocalTime(0) };
+            |node| Follower { node, session: 1, acked: 0, has_acked: true, last_heard: SimTime::ZERO };
         let replicas = members.iter().copied().filter(|node| is_primary && *node != primary);
         let is_monitored = policy.monitors().is_some_and(|monitors| monitors.nodes.contains(&me));
         Self {
@@ -118,8 +117,8 @@ impl ReplicaSetMember {
             identity: ReplicationIdPair::new(ReplicationId::of(seed, primary)),
             disk: None,
             election: ElectionState::default(),
-            monitor: is_monitored.then(|| Monitor::new(primary, members.len())),
-            regional: RegionalState::new(me, policy).map(Box::new),
+            monitor: is_monitored.then(|| Monitor::new(primary, &members)),
+            regional: RegionalState::new(me, policy),
             rolled_back: Vec::new(),
             rolled_back_count: 0,
             leaderships: u16::from(is_primary),
@@ -137,7 +136,7 @@ impl ReplicaSetMember {
             awaiting_full_resync: Vec::new(),
             running_resyncs: Vec::new(),
             handover: None,
-            last_heard: vec![LocalTime(0); members.len()],
+            last_heard: vec![SimTime::ZERO; members.len()],
             group: members,
         }
     }
@@ -147,17 +146,15 @@ impl ReplicaSetMember {
         if matches!(ctx.policy.durability, Durability::Snapshot { .. }) && self.disk.is_none() {
             self.disk = Some(self.snapshot(ctx));
         }
-        let now = ctx.now();
-        self.last_heard.fill(now);
+        self.last_heard.fill(ctx.now());
         let phase = |kind: u64, period: SimDuration| {
-            let seed_key = [u64::from(ctx.me.0), (self.starts << 8) | kind];
-            SimDuration(ctx.inputs.seed.stream(RandomPurpose::CronPhase, seed_key).below(period.0.max(1)))
+            SimDuration(ctx.draws(RandomPurpose::CronPhase, (self.starts << 8) | kind).below(period.0))
         };
         let cron = phase(0, ctx.policy.ack_every);
         let monitor_phase = ctx.policy.monitors().map(|monitors| phase(1, monitors.period()));
         ctx.set_timer(MemberTimer::Cron, cron);
         if let (Some(monitor), Some(phase)) = (&mut self.monitor, monitor_phase) {
-            monitor.start(now);
+            monitor.start(ctx.now());
             ctx.set_timer(MemberTimer::Monitor, phase);
         }
         if let Durability::Snapshot { every } = ctx.policy.durability {
@@ -171,9 +168,7 @@ impl ReplicaSetMember {
         self.replicating_writes = OperationTable::default();
         self.disconnect();
         self.handover = None;
-        if let Some(regional) = &mut self.regional {
-            regional.crash();
-        }
+        self.regional.crash();
         self.restore_from_disk(ctx);
     }
 
@@ -209,7 +204,7 @@ impl ReplicaSetMember {
             MemberTimer::Cron => self.cron(ctx),
             MemberTimer::Monitor => {
                 if let Some(monitor) = &mut self.monitor {
-                    monitor.on_timer(&self.group, ctx);
+                    monitor.on_timer(ctx);
                 }
             }
             MemberTimer::Election => self.check_election_timeout(ctx),
@@ -225,30 +220,26 @@ impl ReplicaSetMember {
         if let Some(index) = self.group.iter().position(|node| *node == from) {
             self.last_heard[index] = ctx.now();
         }
+        let link = |&session| PeerLink { node: from, session };
         match message {
-            Message::Psync { session, data, offset } => self.on_psync(from, *session, data, *offset, ctx),
-            Message::Continue { session, data, from: offset, writes } => {
-                self.on_continue(from, *session, data, (*offset, writes), ctx);
+            Message::Psync { session, data } => self.on_psync(link(session), data, ctx),
+            Message::Resync { session, answer } => self.on_resync_answer(link(session), answer, ctx),
+            Message::Data { session, term, start, version } => {
+                if self.accepts(link(session), *term, ctx) {
+                    self.on_data(*start, version, ctx);
+                }
             }
-            Message::Full { session, data, offset, contents } => {
-                self.on_full_resync(from, *session, data, (*offset, contents), ctx);
-            }
-            Message::Data { session, term, start, writes } => {
-                self.on_data(from, (*session, *term), (*start, writes), ctx);
-            }
-            Message::Ack { session, offset, .. } => self.on_ack(from, *session, *offset, ctx),
+            Message::Ack { session, offset, .. } => self.on_ack(link(session), *offset, ctx),
             Message::GetAck { session } => self.on_get_ack(from, *session, ctx),
             Message::Ping { session, term, offset, commit_point, .. } => {
                 self.on_ping(from, *session, (*term, *offset, *commit_point), ctx);
             }
-            Message::Reset { session } => self.on_reset(from, *session, ctx),
+            Message::Reset { session } => self.on_reset(link(session), ctx),
             Message::NotPrimary { term, primary, .. } => self.on_not_primary(from, *term, *primary, ctx),
             Message::Forward(request) => self.on_forward(request, ctx),
             Message::Region(message) => self.on_region_message(from, message, ctx),
             Message::ForwardReply { op, answer } => {
-                if let Some(regional) = &mut self.regional {
-                    regional.abandon(*op);
-                }
+                self.regional.abandon(*op);
                 ctx.reply(*op, answer.clone());
             }
             Message::Probe { round } => {
@@ -258,25 +249,18 @@ impl ReplicaSetMember {
             }
             Message::Promote { term } => self.on_promote(*term, ctx),
             Message::Follow { term, primary, .. } => self.on_follow(*term, *primary, ctx),
-            Message::StepUp { term } => self.step_up(*term, ctx),
             Message::TakeOver { term } => self.on_take_over(from, *term, ctx),
-            Message::RequestVote { term, last, from: kind } if *kind != ElectionKind::Monitor => {
-                self.vote(from, (*term, *kind), *last, ctx);
-            }
-            Message::Vote { term, is_granted, from: kind } if *kind != ElectionKind::Monitor => {
-                self.enter_term(*term, ctx);
-                if *is_granted {
-                    self.count_vote(from, *term, *kind, ctx);
-                }
-            }
-            Message::RequestVote { .. }
-            | Message::Vote { .. }
+            Message::RequestVote { from: ElectionKind::Monitor, .. }
+            | Message::Vote { from: ElectionKind::Monitor, .. }
             | Message::Report { .. }
             | Message::AskDown { .. }
             | Message::Opinion { .. } => {
                 if let Some(monitor) = &mut self.monitor {
-                    monitor.on_message(from, message, &self.group, ctx);
+                    monitor.on_message(from, message, ctx);
                 }
+            }
+            Message::RequestVote { .. } | Message::Vote { .. } | Message::StepUp { .. } => {
+                self.on_election_message(from, message, ctx);
             }
         }
     }
@@ -290,8 +274,7 @@ impl ReplicaSetMember {
         self.role = MemberRole::Primary;
         self.term = term;
         self.disconnect();
-        let now = ctx.now();
-        self.last_heard.fill(now);
+        self.last_heard.fill(ctx.now());
         ctx.emit(ReplicationEvent::BecamePrimary { term, replid, offset, how });
         self.start_leading_region(ctx);
     }
@@ -336,35 +319,6 @@ impl ReplicaSetMember {
     /// The other members of the group.
     pub(super) fn others(&self, me: NodeId) -> Vec<NodeId> {
         self.group.iter().copied().filter(|node| *node != me).collect()
-    }
-
-    pub fn group(&self) -> &[NodeId] {
-        &self.group
-    }
-
-    pub fn state(&self) -> MemberState<'_> {
-        MemberState {
-            role: self.role,
-            term: self.term,
-            replid: self.identity.replid,
-            offset: self.log.end(),
-            lineage: &self.lineage,
-            link: self.upstream.state(),
-            rolled_back: (self.rolled_back_count, &self.rolled_back),
-            saved: self.disk.as_ref().map(|disk| disk.offset),
-        }
-    }
-
-    pub fn followers(&self) -> impl Iterator<Item = FollowerState> {
-        self.followers.iter().map(|follower| {
-            let Follower { node, acked, last_heard, .. } = *follower;
-            FollowerState { node, acked, last_heard }
-        })
-    }
-
-    /// True if the member would handle a message of `session`, and not answer it by a reset.
-    pub fn is_connected(&self, session: ConnectionId) -> bool {
-        self.upstream.has_session(session)
     }
 }
 

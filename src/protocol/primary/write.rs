@@ -9,11 +9,11 @@ use std::{mem, sync::Arc};
 
 use crate::{
     action::{DisconnectedReads, KeyOperation, NonPrimaryWrites, PrimaryAccess, ReadPreference},
-    base::{KeyId, OperationId, SimDuration},
-    data::{Timestamp, Value, Version},
+    base::{OperationId, SimDuration},
+    data::Version,
     protocol::{
-        ClientRequest, OperationOutcome, ReplicaOutput, actor,
-        in_order::{apply_update, check_precondition},
+        ClientRequest, OperationOutcome, actor,
+        in_order::{failed_condition, next_version},
     },
 };
 
@@ -26,14 +26,6 @@ use super::{
 const FORWARDED_WAIT_LIMIT: SimDuration = SimDuration::secs(3_600);
 
 impl ReplicaSetMember {
-    pub(super) fn on_request(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
-        match &ctx.policy.regions {
-            Some(regions) if request.is_read() => self.read_regional(request, regions, ctx),
-            Some(regions) => self.send_to_writer(request, regions, ctx),
-            None => self.route(request, ctx),
-        }
-    }
-
     /// Executes the request of a client here, forwards it to the primary, or refuses it.
     pub(super) fn route(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
         let answers_reads = ctx.policy.reads_from == ReadPreference::Any;
@@ -61,8 +53,10 @@ impl ReplicaSetMember {
     /// A request that another member has forwarded.
     pub(super) fn on_forward(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
         match self.role {
-            MemberRole::Primary if self.must_relay(ctx) => self.relay(request, ctx),
-            MemberRole::Primary => self.execute(request, ctx),
+            MemberRole::Primary => match self.remote_writer(ctx) {
+                Some(to) => ctx.send(to, ReplicaSetMessage::Forward(Arc::clone(request))),
+                None => self.execute(request, ctx),
+            },
             MemberRole::Replica { of: primary } => {
                 reply(request, OperationOutcome::NotPrimary { primary }, ctx);
             }
@@ -70,40 +64,23 @@ impl ReplicaSetMember {
     }
 
     /// Executes a request as the primary.
-    pub(super) fn execute(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
-        if !request.is_read() && ctx.policy.access == PrimaryAccess::ReadOnly {
-            return reply(request, OperationOutcome::ReadOnly { primary: ctx.me }, ctx);
-        }
-        if !request.is_read()
-            && let Some(handover) = &mut self.handover
-        {
-            return handover.paused.push(Arc::clone(request));
-        }
-        let held = ctx.store.held(request.key);
-        match &*request.action {
-            KeyOperation::Read if ctx.uses_timestamps() => self.confirm_read(request, ctx),
-            KeyOperation::Read => reply(request, self.read(request, ctx), ctx),
-            KeyOperation::Write { value, context, stamp } => {
-                if check_precondition(context, held, request.last_read) {
-                    self.write(request, value.clone(), *stamp, ctx);
-                } else {
-                    reply(request, OperationOutcome::ConditionFailed { found: held.newest() }, ctx);
-                }
-            }
-            KeyOperation::Update(update) => {
-                let value = apply_update(held.versions().first().map(|version| &version.value), update);
-                self.write(request, value, None, ctx);
-            }
+    fn execute(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
+        if request.is_read() && ctx.uses_timestamps() {
+            self.confirm_read(request, ctx);
+        } else if request.is_read() {
+            reply(request, self.read(request, ctx), ctx);
+        } else if ctx.policy.access == PrimaryAccess::ReadOnly {
+            reply(request, OperationOutcome::ReadOnly { primary: ctx.me }, ctx);
+        } else if let Some(handover) = &mut self.handover {
+            handover.paused.push(Arc::clone(request));
+        } else if let Some(answer) = failed_condition(request, ctx.store.held(request.key)) {
+            reply(request, answer, ctx);
+        } else {
+            self.write(request, ctx);
         }
     }
 
-    fn write(
-        &mut self,
-        request: &Arc<ClientRequest>,
-        value: Value,
-        stamp: Option<Timestamp>,
-        ctx: &mut MemberContext,
-    ) {
+    fn write(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
         let (op, required) = (request.op, ctx.policy.min_replicas);
         if required > 0 {
             let good = self.good_replicas(ctx.policy.max_lag, ctx);
@@ -114,13 +91,12 @@ impl ReplicaSetMember {
         if let Some(region) = self.throttled_by(ctx) {
             return reply(request, OperationOutcome::Throttled { region }, ctx);
         }
-        let version = Arc::new(self.new_version(request.key, value, stamp, ctx));
-        ctx.out.push(ReplicaOutput::Accepted { op, version: Arc::clone(&version) });
+        let Some(version) = self.new_version(request, ctx) else { return };
+        let version = ctx.accept(op, version);
         if ctx.uses_timestamps() && reject_outdated(&version, ctx) {
             return reply(request, OperationOutcome::Written(version.id), ctx);
         }
-        self.append(&version, ctx);
-        self.stream(&version, ctx);
+        self.append_and_stream(&version, ctx);
         self.track_unreplicated(ctx);
         let (offset, request) = (self.log.end(), Arc::clone(request));
         let write = ReplicatingWrite { write: version.id, offset, request };
@@ -142,42 +118,32 @@ impl ReplicaSetMember {
         }
     }
 
-    /// A version that follows all versions of its key in the log.
-    fn new_version(
-        &self,
-        key: KeyId,
-        value: Value,
-        stamp: Option<Timestamp>,
-        ctx: &mut MemberContext,
-    ) -> Version {
-        let held = ctx.store.held(key);
-        let (mut context, last) = (held.history(), held.versions().first().map(|version| version.stamp));
-        let mut version = ctx.new_version(key, value, stamp);
+    /// The version of a client's write, under the actor of this leadership; `None` for a read.
+    fn new_version(&self, request: &ClientRequest, ctx: &mut MemberContext) -> Option<Version> {
+        let mut version = next_version(request, ctx)?;
         version.dot.node = actor(ctx.me, ctx.inputs.placement.nodes, self.leaderships.saturating_sub(1));
         if ctx.uses_timestamps() {
             // A write that lost to one of another region is in the past of this leader all the same.
-            context.raise(version.dot.node, version.dot.counter - 1);
+            version.context.raise(version.dot.node, version.dot.counter - 1);
             // The other regions would ignore a write that is older than the one it replaces. The service does
             // not say what it does if a clock is behind; here the leader stamps later than what it holds.
-            if let (None, Some(last)) = (stamp, last) {
-                version.stamp = version.stamp.max(last.next());
+            let has_own_stamp = matches!(*request.action, KeyOperation::Write { stamp: Some(_), .. });
+            if !has_own_stamp && let Some(last) = ctx.store.held(request.key).versions().first() {
+                version.stamp = version.stamp.max(last.stamp.next());
             }
         }
-        Version { context, ..version }
+        Some(version)
     }
 
     /// Replicas have acknowledged more: answers the clients that waited for that.
     pub(super) fn answer_acknowledged(&mut self, ctx: &mut MemberContext) {
-        let is_done = |(op, write): (OperationId, &ReplicatingWrite)| {
-            let count = self.acknowledged(write.offset);
-            let is_enough =
-                count >= write.required_replicas() && self.is_replicated_enough(write.offset, ctx);
-            is_enough.then_some((op, count))
-        };
-        let done: Vec<(OperationId, u16)> = self.replicating_writes.iter().filter_map(is_done).collect();
-        for (op, count) in done {
+        let done = self.replicating_writes.ids(|write| {
+            self.acknowledged(write.offset) >= write.required_replicas()
+                && self.is_replicated_enough(write.offset, ctx)
+        });
+        for op in done {
             if let Some(write) = self.replicating_writes.remove(op) {
-                write.answer(count, ctx);
+                write.answer(self.acknowledged(write.offset), ctx);
             }
         }
     }
@@ -198,15 +164,6 @@ impl ReplicaSetMember {
                 reply(&write.request, OperationOutcome::Disconnected, ctx);
             }
         }
-    }
-
-    /// Forgets an operation after its client has given up. Returns how many members are known to have its
-    /// write.
-    pub(super) fn abandon(&mut self, op: OperationId) -> u16 {
-        if let Some(regional) = &mut self.regional {
-            regional.abandon(op);
-        }
-        self.replicating_writes.remove(op).map_or(0, |write| 1 + self.acknowledged(write.offset))
     }
 }
 

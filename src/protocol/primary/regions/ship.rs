@@ -7,21 +7,20 @@
 use std::sync::Arc;
 
 use crate::{
-    action::{ReadConsistency, majority},
+    action::ReadConsistency,
     base::{NodeId, OperationTable, SimDuration},
     data::Version,
     protocol::in_order::replace_all,
 };
 
 use super::super::{
-    ConnectionId, DiscardReason, EpochHistory, LeaderEpoch, MemberRole, ReplicaSetMember, ReplicationEvent,
-    Resync,
-    link::UpstreamConnection,
+    DiscardReason, EpochHistory, LeaderEpoch, MemberRole, ReplicaSetMember, ReplicationEvent, Resync,
+    link::{PeerLink, UpstreamConnection},
     log::ENTRY_BYTES,
-    member_context::{MemberContext, elapsed},
+    member_context::MemberContext,
     regional::{DownstreamRegion, reject_outdated},
 };
-use super::{LogPosition, RegionMessage};
+use super::{LogPosition, RegionMessage, WriteBatch};
 
 /// After this many silent periods a leader looks for another leader of the region from which it takes writes.
 const MAX_SILENT_PERIODS: u64 = 3;
@@ -36,28 +35,24 @@ enum EmptyBatch {
 impl ReplicaSetMember {
     /// The member has become the leader of its region, and connects to the other regions.
     pub(in super::super) fn start_leading_region(&mut self, ctx: &mut MemberContext) {
-        let Some(regional) = &mut self.regional else { return };
-        regional.reset_connections();
-        regional.committed = 0;
-        regional.unreplicated.clear();
-        for region in 0..ctx.policy.groups.len() {
+        self.regional.reset_connections();
+        self.regional.committed = 0;
+        self.regional.unreplicated.clear();
+        for region in 0..self.regional.upstreams.len() {
             self.connect_region(region, ctx);
         }
     }
 
     pub(in super::super) fn stop_leading_region(&mut self) {
-        if let Some(regional) = &mut self.regional {
-            regional.reset_connections();
-            regional.unconfirmed_reads = OperationTable::default();
-        }
+        self.regional.reset_connections();
+        self.regional.unconfirmed_reads = OperationTable::default();
     }
 
     /// The periodic run of a region's leader: pings and acknowledges, and replaces silent connections.
     pub(in super::super) fn regions_cron(&mut self, ctx: &mut MemberContext) {
         self.advance_commit(ctx);
-        let Some(regional) = &mut self.regional else { return };
         let (now, round) = (ctx.now(), self.cron_count);
-        for downstream in &mut regional.downstreams {
+        for downstream in &mut self.regional.downstreams {
             let Some(DownstreamRegion { node, session, announced, .. }) = *downstream else { continue };
             if ctx.is_believed_up(node) {
                 ctx.send_to_region(node, RegionMessage::Ping { session, offset: announced, round });
@@ -67,10 +62,10 @@ impl ReplicaSetMember {
         }
         let timeout = SimDuration(ctx.policy.ack_every.0 * MAX_SILENT_PERIODS);
         let mut lost = Vec::new();
-        for (region, upstream) in regional.upstreams.iter_mut().enumerate() {
+        for (region, upstream) in self.regional.upstreams.iter_mut().enumerate() {
             let members = &ctx.policy.groups[region].members;
             let is_alive = members.get(upstream.contact).is_some_and(|node| ctx.is_believed_up(*node))
-                && elapsed(now, upstream.last_heard) <= timeout;
+                && now.since(upstream.last_heard) <= timeout;
             if is_alive && matches!(upstream.link, UpstreamConnection::Up { .. }) {
                 continue;
             }
@@ -88,11 +83,10 @@ impl ReplicaSetMember {
     /// Asks the presumed leader of `region` for the writes that this region lacks.
     fn connect_region(&mut self, region: usize, ctx: &mut MemberContext) {
         let have = self.position_in(region, ctx);
-        let (Some(regional), Some(regions)) = (&mut self.regional, &ctx.policy.regions) else { return };
-        if !regions.feeds(region, regional.home) {
+        if !ctx.policy.regions.as_ref().is_some_and(|regions| regions.feeds(region, self.regional.home)) {
             return;
         }
-        let (members, upstream) = (&ctx.policy.groups[region].members, &mut regional.upstreams[region]);
+        let (members, upstream) = (&ctx.policy.groups[region].members, &mut self.regional.upstreams[region]);
         let is_up = |i: &usize| ctx.is_believed_up(members[(upstream.contact + i) % members.len()]);
         let Some(next) = (0..members.len()).find(is_up) else {
             upstream.link = UpstreamConnection::Down;
@@ -110,31 +104,26 @@ impl ReplicaSetMember {
     /// log.
     fn position_in(&self, region: usize, ctx: &MemberContext) -> Option<LogPosition> {
         if ctx.one_log().is_none() {
-            return self.regional.as_ref()?.upstreams[region].position;
+            return self.regional.upstreams[region].position;
         }
         let offset = self.log.end();
         Some(LogPosition { offset, write: self.log.entry_at(offset)? })
     }
 
-    pub(super) fn on_region_resync(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        have: Option<LogPosition>,
-        ctx: &mut MemberContext,
-    ) {
+    pub(super) fn on_resync(&mut self, link: PeerLink, have: Option<LogPosition>, ctx: &mut MemberContext) {
+        let PeerLink { node: from, session } = link;
         if let MemberRole::Replica { of: leader } = self.role {
             return ctx.send_to_region(from, RegionMessage::NotLeader { session, leader });
         }
-        let (Some(region), Some(regional)) = (ctx.region_of(from), &mut self.regional) else { return };
+        let region = ctx.policy.group_index(from);
         let known = have.filter(|have| self.log.entry_at(have.offset) == Some(have.write));
         if let Some(have) = known {
             // A write that has left the region was on a majority of it.
-            regional.committed = regional.committed.max(have.offset);
+            self.regional.committed = self.regional.committed.max(have.offset);
         }
-        let committed = regional.committed;
+        let committed = self.regional.committed;
         let scanned = known.map_or(committed, |have| have.offset);
-        regional.downstreams[region] =
+        self.regional.downstreams[region] =
             Some(DownstreamRegion { node: from, session, scanned, announced: scanned });
         if known.is_some() {
             // The other leader waits for an answer even if there are no new writes.
@@ -142,7 +131,8 @@ impl ReplicaSetMember {
         } else {
             let writes = self.contents_at(committed, ctx);
             let end = LogPosition { offset: committed, write: self.log.entry_at(committed).flatten() };
-            ctx.send_to_region(from, RegionMessage::Writes { session, start: None, end, writes });
+            let batch = WriteBatch { start: None, end, writes };
+            ctx.send_to_region(from, RegionMessage::Writes { session, batch });
         }
     }
 
@@ -161,9 +151,8 @@ impl ReplicaSetMember {
 
     /// Sends `region` the writes that it lacks and a majority of this region has.
     fn send_writes(&mut self, region: usize, empty: EmptyBatch, ctx: &mut MemberContext) {
-        let Some(regional) = &mut self.regional else { return };
-        let (home, committed) = (regional.home, regional.committed);
-        let Some(downstream) = &mut regional.downstreams[region] else { return };
+        let (home, committed) = (self.regional.home, self.regional.committed);
+        let Some(downstream) = &mut self.regional.downstreams[region] else { return };
         if committed <= downstream.scanned && empty == EmptyBatch::Skip {
             return;
         }
@@ -177,25 +166,20 @@ impl ReplicaSetMember {
             return;
         }
         let end = LogPosition { offset, write: self.log.entry_at(offset).flatten() };
-        let (node, session, start) = (downstream.node, downstream.session, Some(downstream.announced));
+        let batch = WriteBatch { start: Some(downstream.announced), end, writes };
         downstream.announced = offset;
-        ctx.send_to_region(node, RegionMessage::Writes { session, start, end, writes });
+        ctx.send_to_region(downstream.node, RegionMessage::Writes { session: downstream.session, batch });
     }
 
     /// Updates how much of the log a majority of the region has. Sends the new part to other regions, and
     /// answers the operations that waited for it.
     pub(in super::super) fn advance_commit(&mut self, ctx: &mut MemberContext) {
-        if !self.is_primary() {
+        if !self.is_primary() || ctx.policy.regions.is_none() {
             return;
         }
-        let Some(regional) = &mut self.regional else { return };
-        let mut acked: Vec<u64> = self.followers.iter().map(|follower| follower.acked).collect();
-        acked.sort_unstable_by(|a, b| b.cmp(a));
-        // The leader has the whole log. With it the first `others` followers make a majority.
-        let others = majority(self.group.len()) - 1;
-        let reached = if others == 0 { u64::MAX } else { acked.get(others - 1).copied().unwrap_or(0) };
-        regional.committed = regional.committed.max(reached.min(self.log.end()));
-        for region in 0..ctx.policy.groups.len() {
+        let reached = self.majority_offset(|_| true).unwrap_or(0);
+        self.regional.committed = self.regional.committed.max(reached.min(self.log.end()));
+        for region in 0..self.regional.upstreams.len() {
             self.send_writes(region, EmptyBatch::Skip, ctx);
         }
         self.acknowledge_regions(None, ctx);
@@ -206,12 +190,11 @@ impl ReplicaSetMember {
     /// Tells other regions how far a majority of this one has their writes. Without a `round`, only if that
     /// is new and a write may wait for it.
     fn acknowledge_regions(&mut self, round: Option<u64>, ctx: &mut MemberContext) {
-        let Some(regional) = &mut self.regional else { return };
         let has_one_log = ctx.one_log().is_some();
-        for (region, upstream) in regional.upstreams.iter_mut().enumerate() {
+        for (region, upstream) in self.regional.upstreams.iter_mut().enumerate() {
             let UpstreamConnection::Up { session } = upstream.link else { continue };
             let position = upstream.position.map_or(0, |position| position.offset);
-            let offset = if has_one_log { regional.committed } else { position };
+            let offset = if has_one_log { self.regional.committed } else { position };
             let is_news = has_one_log && offset > upstream.acknowledged;
             if round.is_some() || is_news {
                 upstream.acknowledged = offset;
@@ -222,17 +205,11 @@ impl ReplicaSetMember {
     }
 
     /// A majority of another region has the log up to `offset`.
-    pub(super) fn on_region_ack(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        offset: u64,
-        ctx: &mut MemberContext,
-    ) {
-        let (Some(region), Some(regional)) = (ctx.region_of(from), &mut self.regional) else { return };
-        let downstream = regional.downstreams[region].as_ref();
-        if downstream.is_some_and(|known| known.node == from && known.session == session) {
-            let reached = &mut regional.region_offsets[region];
+    pub(super) fn on_region_ack(&mut self, link: PeerLink, offset: u64, ctx: &mut MemberContext) {
+        let region = ctx.policy.group_index(link.node);
+        let downstream = self.regional.downstreams[region].as_ref();
+        if downstream.is_some_and(|known| known.node == link.node && known.session == link.session) {
+            let reached = &mut self.regional.region_offsets[region];
             *reached = offset.max(*reached);
             self.announce_global_offset(ctx);
         }
@@ -241,20 +218,17 @@ impl ReplicaSetMember {
     /// The leader of the write region updates how much of the log every region has. If reads depend on it, it
     /// tells the others.
     fn announce_global_offset(&mut self, ctx: &mut MemberContext) {
-        let (Some(regional), Some(log)) = (&mut self.regional, ctx.one_log()) else { return };
-        if log.write_region != regional.home {
-            return;
-        }
-        let offsets = regional.region_offsets.iter().enumerate();
+        let Some(log) = ctx.one_log().filter(|log| log.write_region == self.regional.home) else { return };
+        let offsets = self.regional.region_offsets.iter().enumerate();
         let others = offsets.filter(|(region, _)| *region != log.write_region).map(|(_, reached)| *reached);
-        let offset = others.min().unwrap_or(u64::MAX).min(regional.committed);
-        regional.unreplicated.retain(|(end, _)| *end > offset);
-        if offset <= regional.global_offset {
+        let offset = others.min().unwrap_or(u64::MAX).min(self.regional.committed);
+        self.regional.unreplicated.retain(|(end, _)| *end > offset);
+        if offset <= self.regional.global_offset {
             return;
         }
-        regional.global_offset = offset;
+        self.regional.global_offset = offset;
         if log.level == ReadConsistency::Strong {
-            let leaders = regional.downstreams.iter().flatten().map(|downstream| downstream.node);
+            let leaders = self.regional.downstreams.iter().flatten().map(|downstream| downstream.node);
             for to in leaders.chain(self.followers.iter().map(|follower| follower.node)) {
                 ctx.send_to_region(to, RegionMessage::GlobalOffset { offset });
             }
@@ -265,13 +239,11 @@ impl ReplicaSetMember {
 
     /// Every region has the log up to `offset`.
     pub(super) fn on_global_offset(&mut self, offset: u64, ctx: &mut MemberContext) {
-        let is_primary = self.is_primary();
-        let Some(regional) = &mut self.regional else { return };
-        if offset <= regional.global_offset {
+        if offset <= self.regional.global_offset {
             return;
         }
-        regional.global_offset = offset;
-        for follower in self.followers.iter().filter(|_| is_primary) {
+        self.regional.global_offset = offset;
+        for follower in self.followers.iter().filter(|_| self.is_primary()) {
             ctx.send_to_region(follower.node, RegionMessage::GlobalOffset { offset });
         }
         self.answer_ready_reads(ctx);
@@ -279,16 +251,10 @@ impl ReplicaSetMember {
 
     /// `from` does not lead its region: the next attempt goes to the leader that it knows, or to the next
     /// member.
-    pub(super) fn on_not_leader(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        leader: Option<NodeId>,
-        ctx: &mut MemberContext,
-    ) {
-        let (Some(region), Some(regional)) = (ctx.region_of(from), &mut self.regional) else { return };
-        let (members, upstream) = (&ctx.policy.groups[region].members, &mut regional.upstreams[region]);
-        if upstream.link == (UpstreamConnection::Connecting { session }) {
+    pub(super) fn on_not_leader(&mut self, link: PeerLink, leader: Option<NodeId>, ctx: &mut MemberContext) {
+        let region = ctx.policy.group_index(link.node);
+        let (members, upstream) = (&ctx.policy.groups[region].members, &mut self.regional.upstreams[region]);
+        if upstream.link == (UpstreamConnection::Connecting { session: link.session }) {
             upstream.link = UpstreamConnection::Down;
             let known = leader.and_then(|leader| members.iter().position(|member| *member == leader));
             upstream.contact = known.unwrap_or((upstream.contact + 1) % members.len());
@@ -296,18 +262,11 @@ impl ReplicaSetMember {
     }
 
     /// The leader of another region is alive, and has sent its log up to `offset`.
-    pub(super) fn on_region_ping(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        offset: u64,
-        ctx: &mut MemberContext,
-    ) {
-        let Some(region) = ctx.region_of(from) else { return };
+    pub(super) fn on_region_ping(&mut self, link: PeerLink, offset: u64, ctx: &mut MemberContext) {
+        let region = ctx.policy.group_index(link.node);
         let position = self.position_in(region, ctx);
-        let Some(regional) = &mut self.regional else { return };
-        let upstream = &mut regional.upstreams[region];
-        if upstream.link != (UpstreamConnection::Up { session }) {
+        let upstream = &mut self.regional.upstreams[region];
+        if upstream.link != (UpstreamConnection::Up { session: link.session }) {
             return;
         }
         upstream.last_heard = ctx.now();
@@ -318,19 +277,12 @@ impl ReplicaSetMember {
     }
 
     /// Another region sent writes.
-    pub(super) fn on_region_writes(
-        &mut self,
-        from: NodeId,
-        session: ConnectionId,
-        (start, end): (Option<u64>, LogPosition),
-        writes: &[Arc<Version>],
-        ctx: &mut MemberContext,
-    ) {
-        let Some(region) = ctx.region_of(from) else { return };
+    pub(super) fn on_region_writes(&mut self, link: PeerLink, batch: &WriteBatch, ctx: &mut MemberContext) {
+        let (PeerLink { node: from, session }, WriteBatch { start, end, writes }) = (link, batch);
+        let region = ctx.policy.group_index(from);
         let have = self.position_in(region, ctx).map_or(0, |position| position.offset);
         let is_primary = self.is_primary();
-        let Some(regional) = &mut self.regional else { return };
-        let upstream = &mut regional.upstreams[region];
+        let upstream = &mut self.regional.upstreams[region];
         if !is_primary || !upstream.link.has_session(session) {
             return;
         }
@@ -342,19 +294,18 @@ impl ReplicaSetMember {
         let was_connecting = matches!(upstream.link, UpstreamConnection::Connecting { .. });
         upstream.link = UpstreamConnection::Up { session };
         if end.offset > upstream.position.map_or(0, |position| position.offset) || start.is_none() {
-            upstream.position = Some(end);
+            upstream.position = Some(*end);
         }
-        match start {
+        match *start {
             _ if ctx.one_log().is_none() => {
-                for version in writes {
+                for version in writes.iter() {
                     self.merge_foreign(version, ctx);
                 }
             }
             Some(start) => {
                 let known = usize::try_from((have - start) / ENTRY_BYTES).unwrap_or(usize::MAX);
                 for version in writes.iter().skip(known) {
-                    self.append(version, ctx);
-                    self.stream(version, ctx);
+                    self.append_and_stream(version, ctx);
                 }
                 if writes.len() > known {
                     self.request_acks(ctx);
@@ -377,8 +328,7 @@ impl ReplicaSetMember {
         let held = ctx.store.held(version.key).versions().first();
         let is_known = held.is_some_and(|held| held.id == version.id || held.context.covers(version.dot));
         if !is_known && !reject_outdated(version, ctx) {
-            self.append(version, ctx);
-            self.stream(version, ctx);
+            self.append_and_stream(version, ctx);
         }
     }
 
