@@ -42,14 +42,6 @@ impl FrameSink for Vec<u8> {
     }
 }
 
-/// Pictures and bytes written so far.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct FrameStatistics {
-    /// Without those that changed nothing.
-    pub frames: u64,
-    pub bytes: u64,
-}
-
 /// The picture on the terminal and the one being drawn.
 #[derive(Debug)]
 pub struct Screen<S> {
@@ -57,16 +49,9 @@ pub struct Screen<S> {
     shown: Buffer,
     next: Buffer,
     cursor: Option<Position>,
-    contents: TerminalContents,
-    statistics: FrameStatistics,
+    /// False if the terminal does not show `shown` any more.
+    is_intact: bool,
     bytes: Vec<u8>,
-}
-
-/// `Known`: the terminal shows [`Screen::shown`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum TerminalContents {
-    Known,
-    Lost,
 }
 
 impl Screen<TerminalSink> {
@@ -80,33 +65,17 @@ impl<S: FrameSink> Screen<S> {
     /// A blank screen. Its first picture repaints everything.
     pub fn new(sink: S, size: Size) -> Self {
         let area = Rect::from((Position::ORIGIN, size));
-        Self {
-            sink,
-            shown: Buffer::empty(area),
-            next: Buffer::empty(area),
-            cursor: None,
-            contents: TerminalContents::Lost,
-            statistics: FrameStatistics::default(),
-            bytes: Vec::new(),
-        }
+        let (shown, next) = (Buffer::empty(area), Buffer::empty(area));
+        Self { sink, shown, next, cursor: None, is_intact: false, bytes: Vec::new() }
     }
 
     pub fn area(&self) -> Rect {
         self.next.area
     }
 
-    pub fn statistics(&self) -> FrameStatistics {
-        self.statistics
-    }
-
     /// The bytes of the last picture that changed something.
     pub fn bytes(&self) -> &[u8] {
         &self.bytes
-    }
-
-    /// The last picture.
-    pub fn shown(&self) -> &Buffer {
-        &self.shown
     }
 
     pub fn sink(&self) -> &S {
@@ -127,7 +96,7 @@ impl<S: FrameSink> Screen<S> {
 
     /// Makes the next picture repaint everything.
     pub fn repaint(&mut self) {
-        self.contents = TerminalContents::Lost;
+        self.is_intact = false;
     }
 
     /// Draws one picture into an empty buffer and writes its difference to the last one. `paint` returns the position of the
@@ -145,25 +114,23 @@ impl<S: FrameSink> Screen<S> {
             return Ok(0);
         }
         self.sink.send(&self.bytes)?;
-        self.contents = TerminalContents::Known;
+        self.is_intact = true;
         self.cursor = cursor;
         std::mem::swap(&mut self.shown, &mut self.next);
-        self.statistics.frames += 1;
-        self.statistics.bytes += self.bytes.len() as u64;
         Ok(self.bytes.len())
     }
 
     fn compose(&mut self, cursor: Option<Position>) {
         let out = &mut self.bytes;
-        if self.contents == TerminalContents::Lost {
+        if !self.is_intact {
             self.shown.reset();
         }
         let mut changes = self.shown.diff_iter(&self.next).peekable();
-        if changes.peek().is_none() && self.contents == TerminalContents::Known && cursor == self.cursor {
+        if changes.peek().is_none() && self.is_intact && cursor == self.cursor {
             return;
         }
         out.extend(BEGIN_SYNCHRONIZED_OUTPUT);
-        if self.contents == TerminalContents::Lost {
+        if !self.is_intact {
             out.extend([HIDE_CURSOR, CLEAR].concat());
         } else if self.cursor.is_some() && changes.peek().is_some() {
             out.extend(HIDE_CURSOR);
@@ -210,8 +177,9 @@ mod tests {
     fn an_unchanged_picture_writes_nothing() {
         let mut screen = screen();
         assert!(screen.draw(write("blue")).expect("memory") > 0);
+        let sent = screen.sink().len();
         assert_eq!(screen.draw(write("blue")), Ok(0));
-        assert_eq!(screen.statistics().frames, 1);
+        assert_eq!(screen.sink().len(), sent);
     }
 
     #[test]
@@ -319,8 +287,8 @@ mod tests {
                 })
                 .expect("memory");
             let parser = terminal(width, height, screen.sink());
-            for (index, cell) in screen.shown().content.iter().enumerate() {
-                let (x, y) = screen.shown().pos_of(index);
+            for (index, cell) in screen.shown.content.iter().enumerate() {
+                let (x, y) = screen.shown.pos_of(index);
                 let there = parser.screen().cell(y, x).expect("inside");
                 let symbol = if there.has_contents() { there.contents() } else { " " };
                 assert_eq!(symbol, cell.symbol(), "at {x},{y} in round {round}");
