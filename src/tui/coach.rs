@@ -32,7 +32,7 @@ use crate::{
 
 use super::{
     sql_status::SqlStatus,
-    ui::{Overlay, RequestTarget, SidePanel, Ui, next_write},
+    ui::{Overlay, SidePanel, Ui, next_write},
 };
 use replication::{about_repair, advise, advise_at, clip_name, name, nodes, recover};
 
@@ -107,7 +107,7 @@ fn about_outage(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 /// While the keys leave the choice of the replica to the client's route.
 fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let client = snapshot.view.clients.get(ui.selection.client.index())?;
-    (ui.selection.target == RequestTarget::Routed).then(|| advise(ReadRouted(clip_name(&client.name))))
+    ui.selection.is_routed.then(|| advise(ReadRouted(clip_name(&client.name))))
 }
 
 /// A replica believes another one down that is up, and no partition explains it.

@@ -78,7 +78,7 @@ pub(super) use prompt_parser::parse_condition;
 pub(super) use question_panel::{
     ChoiceKind, QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
 };
-pub(super) use selection::{RequestTarget, Selection};
+pub(super) use selection::Selection;
 pub(super) use session_editor::{badges, change_session, session_entries};
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_condition::StopCondition;

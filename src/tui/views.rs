@@ -6,7 +6,7 @@
 //! ```
 
 mod cluster;
-pub(super) mod compare;
+mod compare;
 mod definition;
 mod details;
 mod events;
@@ -14,7 +14,7 @@ mod join;
 mod knobs;
 mod matrix;
 mod metrics;
-pub(super) mod operations;
+mod operations;
 mod space_time;
 mod states;
 mod table;

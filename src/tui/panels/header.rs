@@ -11,7 +11,7 @@ use crate::{
     terminal::paint::{ColourRole, Line, Painter, Rect, Span, cells, join, spans_width, wrap, wrap_words},
     tui::{
         coach,
-        ui::{RequestTarget, Toggle, Ui, View},
+        ui::{Toggle, Ui, View},
     },
 };
 
@@ -74,7 +74,7 @@ fn header_fields(paint: &Painter<'_>, ui: &Ui, snapshot: &Snapshot, width: u16) 
     let key = paint.clip(&snapshot.view.keys[snapshot.focus.index()], 16);
     let levels = primaries(paint, snapshot).unwrap_or(levels);
     let latency = snapshot.view.latency_percent;
-    let routed = if ui.selection.target == RequestTarget::Routed { ", routed" } else { "" };
+    let routed = if ui.selection.is_routed { ", routed" } else { "" };
     let client = paint.clip(&snapshot.view.clients[ui.selection.client.index()].name, 12);
     let client = Some(format!("as {client}{routed}"));
     // A single client matters little.

@@ -5,7 +5,6 @@ use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEven
 use crate::tui::{
     registry::{Action, KeymapLayer},
     ui::{SidePanel, View},
-    views::operations::ExplanationPanel,
 };
 
 use super::{
@@ -62,7 +61,7 @@ fn what_still_waits_and_what_nobody_knows_are_told_apart() {
 #[test]
 fn enter_explains_and_again_goes_to_the_moment_and_e_says_why_there() {
     let mut stage = Stage::after(3, "w|2r |||||⇥⇥⇥⏎");
-    assert_eq!(stage.ui.views.operations.panel, ExplanationPanel::Open);
+    assert!(stage.ui.views.operations.is_explaining);
     let text = stage.text(120, 36);
     for word in
         ["to read, key user123, level ONE (1 must answer)", "asked: lon", "STALE by 1 version: it misses w1"]
@@ -154,7 +153,7 @@ fn a_click_chooses_a_row_and_the_wheel_scrolls() {
     assert_eq!(mouse(MouseEventKind::ScrollDown), Some(third + 3));
     assert_eq!(mouse(MouseEventKind::ScrollUp), Some(third));
     mouse(MouseEventKind::Down(MouseButton::Left));
-    assert_eq!(stage.ui.views.operations.panel, ExplanationPanel::Open);
+    assert!(stage.ui.views.operations.is_explaining);
 }
 
 #[test]

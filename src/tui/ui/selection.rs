@@ -6,21 +6,12 @@ use crate::{
     lab::Snapshot,
 };
 
-/// Where the keys send a client's requests.
-#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RequestTarget {
-    /// To the selected replica.
-    #[default]
-    Selected,
-    /// Where the client's routing policy leads.
-    Routed,
-}
-
 #[derive(Debug, Default)]
 pub(crate) struct Selection {
     pub(crate) replica: NodeId,
     pub(crate) client: ClientId,
-    pub(crate) target: RequestTarget,
+    /// True if the keys send requests where the client's routing policy leads, and not to the selected replica.
+    pub(crate) is_routed: bool,
     /// The replica for which `client` was chosen last. A newly selected replica brings its own client.
     client_chosen_for: Option<NodeId>,
     /// The key that the user chose, with [`Snapshot::focus_changes`] of that moment.
@@ -47,7 +38,7 @@ impl Selection {
     pub(crate) fn operation(&self, action: KeyOperation, snapshot: &Snapshot) -> ClientOperation {
         ClientOperation {
             client: self.client,
-            node: (self.target == RequestTarget::Selected).then_some(self.replica),
+            node: (!self.is_routed).then_some(self.replica),
             key: snapshot.focus,
             action,
             level: None,
@@ -75,7 +66,7 @@ impl Selection {
             self.client = present().next().map_or(ClientId(0), |(client, _)| client);
         }
         let has_moved = self.client_chosen_for.replace(self.replica) != Some(self.replica);
-        if has_moved && self.target == RequestTarget::Selected {
+        if has_moved && !self.is_routed {
             let here = || present().filter(|(_, client)| client.node == self.replica).map(|(id, _)| id);
             if here().all(|client| client != self.client) {
                 self.client = here().next().unwrap_or(self.client);

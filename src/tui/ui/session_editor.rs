@@ -9,7 +9,7 @@ use crate::{
     terminal::theme::Glyphs,
 };
 
-use super::{ListChoice, ListEntry, RequestTarget, Selection};
+use super::{ListChoice, ListEntry, Selection};
 
 /// A line of the list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -64,13 +64,12 @@ pub(crate) fn session_entries(selection: &Selection, glyphs: &Glyphs, snapshot: 
                 };
                 ("place", format!("beside {here}{move_to}"))
             }
-            SessionSetting::KeyTarget => {
+            SessionSetting::KeyTarget if selection.is_routed => {
                 let route = policy.effective_route().name().replace('_', " ");
-                let text = match selection.target {
-                    RequestTarget::Selected => "go to the selected replica, whatever the route is".into(),
-                    RequestTarget::Routed => format!("go where the route leads ({route})"),
-                };
-                ("w and r", text)
+                ("w and r", format!("go where the route leads ({route})"))
+            }
+            SessionSetting::KeyTarget => {
+                ("w and r", "go to the selected replica, whatever the route is".into())
             }
         };
         ListEntry::new(ListChoice::Index(index), label, text)
@@ -94,20 +93,13 @@ pub(crate) fn change_session(
             let promised = |other: &SessionGuarantee| policy.promises(*other) != (*other == guarantee);
             change.guarantees = Some(SessionGuarantee::ALL.into_iter().filter(promised).collect());
         }
-        SessionSetting::Mechanism => {
-            change.mechanism = Some(next(MECHANISMS, policy.mechanism));
-        }
-        SessionSetting::Fallback => {
-            change.when_unable = Some(next(FALLBACKS, policy.when_unable));
-        }
+        SessionSetting::Mechanism => change.mechanism = Some(next(MECHANISMS, policy.mechanism)),
+        SessionSetting::Fallback => change.when_unable = Some(next(FALLBACKS, policy.when_unable)),
         SessionSetting::Route => change.route = Some(next(ROUTES, policy.route)),
         SessionSetting::Place if client.node == selection.replica => return Err(Refusal::AlreadyBeside),
         SessionSetting::Place => change.node = Some(selection.replica),
         SessionSetting::KeyTarget => {
-            selection.target = match selection.target {
-                RequestTarget::Selected => RequestTarget::Routed,
-                RequestTarget::Routed => RequestTarget::Selected,
-            };
+            selection.is_routed = !selection.is_routed;
             return Ok(None);
         }
     }

@@ -13,7 +13,7 @@ use crate::{
 };
 
 use super::definition::{Dock, ViewDefinition};
-pub(crate) use state::{ExplanationPanel, OperationRows, OperationsViewState};
+pub(crate) use state::{OperationRows, OperationsViewState};
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
     dock: Dock::Across,
@@ -63,10 +63,10 @@ fn title(ui: &Ui, snapshot: &Snapshot) -> String {
 /// Returns the positions of the rows.
 fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) -> RowAreas {
     let searches = ui.views.operations.is_searching();
-    let OperationsViewState { table, panel, imported, .. } = &mut ui.views.operations;
+    let OperationsViewState { table, is_explaining, imported, .. } = &mut ui.views.operations;
     let shown = OperationRows::of(imported.as_ref(), snapshot);
     let mut above = area;
-    if *panel == ExplanationPanel::Open {
+    if *is_explaining {
         let lines = paint.bullet_lines(area.width, &shown.describe(table.selected(shown.rows())));
         let max = (area.height * 3 / 5).max(2).min(area.height.saturating_sub(3));
         let height = cells(lines.len() + 1).min(max);
@@ -100,7 +100,7 @@ impl Ui {
 
     /// Handles an action of the table; `None` for other actions.
     pub(crate) fn on_table_action(&mut self, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
-        let OperationsViewState { table, panel, imported, .. } = &mut self.views.operations;
+        let OperationsViewState { table, is_explaining, imported, .. } = &mut self.views.operations;
         let shown = OperationRows::of(imported.as_ref(), snapshot);
         let rows = shown.rows();
         match action {
@@ -110,8 +110,8 @@ impl Ui {
             Action::PageDown => table.move_pages(rows, 1),
             Action::ToFirst => table.move_selection(rows, isize::MIN),
             Action::ToLast => table.move_selection(rows, isize::MAX),
-            Action::Inspect if *panel == ExplanationPanel::Closed => *panel = ExplanationPanel::Open,
-            Action::Close if *panel == ExplanationPanel::Open => *panel = ExplanationPanel::Closed,
+            Action::Inspect if !*is_explaining => *is_explaining = true,
+            Action::Close if *is_explaining => *is_explaining = false,
             Action::Close if table.is_filtered() => table.set_filter(""),
             _ if imported.is_some() => return self.handle_history_action(action),
             Action::Inspect => return Some(self.go_to_operation(snapshot)),
@@ -123,7 +123,7 @@ impl Ui {
 
     /// Handles an action that only an imported history has.
     fn handle_history_action(&mut self, action: Action) -> Option<Vec<Effect>> {
-        let OperationsViewState { table, panel, imported, .. } = &mut self.views.operations;
+        let OperationsViewState { table, is_explaining, imported, .. } = &mut self.views.operations;
         let imported = imported.as_mut()?;
         let here = table.selected(&imported.rows);
         let jump = match action {
@@ -133,7 +133,7 @@ impl Ui {
             Action::PreviousEvidence => imported.find_evidence(here, -1),
             Action::Close => Err("nothing is open; q quits".into()),
             Action::Inspect => {
-                *panel = ExplanationPanel::Closed;
+                *is_explaining = false;
                 return Some(Vec::new());
             }
             _ => return None,

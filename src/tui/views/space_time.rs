@@ -8,7 +8,7 @@
 //! lines         messages between lanes, in dots finer than cells
 //! ```
 
-pub(super) mod lane_layout;
+mod lane_layout;
 pub(super) mod lanes;
 mod lines;
 
@@ -26,18 +26,20 @@ use crate::{
 };
 
 use super::definition::{Dock, ViewDefinition};
-use lane_layout::{CausalHighlight, LaneOptions, MAX_GAP, MAX_ZOOM};
 pub(crate) use lane_layout::{LaneLayout, SpaceTimeViewState};
+use lane_layout::{MAX_GAP, MAX_ZOOM};
 pub(crate) use lanes::{DiagramContext, time_span};
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
     dock: Dock::Below,
     heading: Some(|ui, snapshot, (_, keys)| ui.title_with_keys(&title(ui, snapshot), keys)),
     draw: |paint, area, ui, snapshot| ui.frame.lanes = draw(paint, area, ui, snapshot),
-    on_action: |ui, action, snapshot| match action {
-        Action::Left | Action::Right | Action::Up | Action::Down => Some(ui.scrub(action, snapshot)),
-        Action::Inspect => Some(ui.toggle_causal_highlight()),
-        _ => None,
+    on_action: |ui, action, snapshot| {
+        if action == Action::Inspect {
+            ui.views.space_time.shows_cone = !ui.views.space_time.shows_cone;
+            return Some(Vec::new());
+        }
+        ui.scrub(action, snapshot)
     },
     on_click: Ui::click_diagram,
     ..ViewDefinition::DEFAULT
@@ -57,15 +59,14 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> Op
     // Room for lines between the lanes matters more than a legend below them.
     let with_footer = |footer: u16| {
         let body = Rect { height: area.height.saturating_sub(footer), ..area };
-        let options = LaneOptions { clients: &clients, max_gap: MAX_GAP };
         let selected = (ui.selection.replica, ui.selection.client, snapshot);
-        Some((footer, LaneLayout::new(body, selected, chart, options)?))
+        Some((footer, LaneLayout::new(body, selected, chart, &clients, MAX_GAP)?))
     };
     let roomy = with_footer(3).filter(|(_, layout)| area.height >= 9 && layout.has_lines());
     let bare = || with_footer(1).filter(|(_, layout)| area.height < 9 || layout.has_lines());
     let (footer, layout) = roomy.or_else(bare).or_else(|| with_footer(3)).or_else(|| with_footer(1))?;
     let event = chart.last_event(ui.selection.replica, snapshot.view.position);
-    let highlighted = event.filter(|_| ui.views.space_time.highlight == CausalHighlight::Cone);
+    let highlighted = event.filter(|_| ui.views.space_time.shows_cone);
     let cone = highlighted.map(|event| CausalCone::of(chart, event.node, event.order));
     let ctx = DiagramContext { chart, snapshot, ui, layout: &layout, cone: cone.as_ref() };
     lanes::draw(paint, &ctx);
@@ -130,19 +131,19 @@ fn legend(paint: &Painter<'_>, ctx: &DiagramContext<'_>) -> Line<'static> {
 }
 
 impl Ui {
-    /// Left and right move by one column, up and down to the next lane.
-    pub(crate) fn scrub(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
-        let count = snapshot.view.replicas.len();
-        let now = snapshot.view.position.at;
-        let Some(step) = self.frame.lanes.as_ref().map(LaneLayout::time_per_column) else {
-            return self.refuse_action("there is no room here for a space-time diagram");
-        };
-        match action {
-            Action::Left => vec![seek(SimTime(now.0.saturating_sub(step.0)))],
-            Action::Right => self.go_to(now + step, snapshot),
-            Action::Up => self.select_replica(self.selection.replica.index().saturating_sub(1)),
-            _ => self.select_replica((self.selection.replica.index() + 1).min(count.saturating_sub(1))),
-        }
+    /// Left and right move by one column, up and down to the next lane. `None` for other actions.
+    pub(crate) fn scrub(&mut self, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
+        let (now, lane) = (snapshot.view.position.at, self.selection.replica.index());
+        Some(match (action, self.frame.lanes.as_ref().map(LaneLayout::time_per_column)) {
+            (Action::Left | Action::Right | Action::Up | Action::Down, None) => {
+                self.refuse_action("there is no room here for a space-time diagram")
+            }
+            (Action::Left, Some(step)) => vec![seek(SimTime(now.0.saturating_sub(step.0)))],
+            (Action::Right, Some(step)) => self.go_to(now + step, snapshot),
+            (Action::Up, _) => self.select_replica(lane.saturating_sub(1)),
+            (Action::Down, _) => self.select_replica((lane + 1).min(snapshot.view.replicas.len() - 1)),
+            _ => return None,
+        })
     }
 
     /// Goes to a time of the run so far.
@@ -172,14 +173,6 @@ impl Ui {
         }
         self.views.space_time.zoom = zoom;
         self.done(format!("{} of time across the space-time view", time_span(self, snapshot)))
-    }
-
-    pub(crate) fn toggle_causal_highlight(&mut self) -> Vec<Effect> {
-        self.views.space_time.highlight = match self.views.space_time.highlight {
-            CausalHighlight::Off => CausalHighlight::Cone,
-            CausalHighlight::Cone => CausalHighlight::Off,
-        };
-        Vec::new()
     }
 }
 

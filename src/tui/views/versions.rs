@@ -19,12 +19,12 @@ use crate::{
         chart::{FaultInterval, VisibleValue},
     },
     terminal::paint::{ColourRole, Line, Painter, Position, Rect, bold, cells, join},
-    tui::{outage_label::OutageLabel, registry::Action, ui::Ui},
+    tui::{outage_label::OutageLabel, ui::Ui},
 };
 
 use super::{
     definition::{Dock, ViewDefinition},
-    space_time::{DiagramContext, LaneLayout, lane_layout::LaneOptions, lanes, time_span},
+    space_time::{DiagramContext, LaneLayout, lanes, time_span},
 };
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
@@ -34,10 +34,7 @@ pub(super) const VIEW: ViewDefinition = ViewDefinition {
         ui.title_with_keys(&format!("versions of {key}, {} across", versions_time_span(ui, snapshot)), keys)
     }),
     draw: |paint, area, ui, snapshot| ui.frame.lanes = draw(paint, area, ui, snapshot),
-    on_action: |ui, action, snapshot| match action {
-        Action::Left | Action::Right | Action::Up | Action::Down => Some(ui.scrub(action, snapshot)),
-        _ => None,
-    },
+    on_action: Ui::scrub,
     on_click: Ui::click_diagram,
     copy: |ui, snapshot| Some(("what each replica showed, and when".into(), describe_versions(ui, snapshot))),
     ..ViewDefinition::DEFAULT
@@ -54,8 +51,8 @@ const ROWS_PER_LANE: u16 = 2;
 fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> Option<LaneLayout> {
     let chart = &*snapshot.diagram(versions_time_span(ui, snapshot));
     let body = Rect { height: area.height.saturating_sub(2), ..area };
-    let none = LaneOptions { clients: &BTreeSet::new(), max_gap: ROWS_PER_LANE };
-    let layout = LaneLayout::new(body, (ui.selection.replica, ui.selection.client, snapshot), chart, none)?;
+    let selected = (ui.selection.replica, ui.selection.client, snapshot);
+    let layout = LaneLayout::new(body, selected, chart, &BTreeSet::new(), ROWS_PER_LANE)?;
     let ctx = DiagramContext { chart, snapshot, ui, layout: &layout, cone: None };
     for (node, row) in &layout.nodes {
         lanes::draw_label(paint, &ctx, *node, *row);

@@ -12,19 +12,12 @@ use crate::{
 #[derive(Debug, Default)]
 pub(crate) struct OperationsViewState {
     pub(crate) table: TableState,
-    pub(crate) panel: ExplanationPanel,
+    /// True if a panel below the table explains the selected operation.
+    pub(crate) is_explaining: bool,
     /// The positions of the rows in the last picture.
     pub(crate) rows: RowAreas,
     /// The imported history that is shown instead of the run.
     pub(crate) imported: Option<HistoryViewer>,
-}
-
-/// The panel below the table that explains the selected operation.
-#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ExplanationPanel {
-    #[default]
-    Closed,
-    Open,
 }
 
 /// The rows of the table, borrowed for one picture or one key.

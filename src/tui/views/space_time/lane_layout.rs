@@ -31,23 +31,18 @@ pub(crate) struct LaneLayout {
     width: u64,
 }
 
-/// The clients with a lane, and the maximal [`LaneLayout::gap`].
-pub(crate) struct LaneOptions<'a> {
-    pub(crate) clients: &'a BTreeSet<ClientId>,
-    pub(crate) max_gap: u16,
-}
-
 const MAX_PARTITION_ROWS: u16 = 2;
 /// A larger gap makes the picture no clearer.
 pub(crate) const MAX_GAP: u16 = 6;
 
 impl LaneLayout {
-    /// `None`: there is no room for a lane.
+    /// `clients` want a lane. `None`: there is no room for a lane.
     pub(crate) fn new(
         area: Rect,
         (selected, selected_client, snapshot): (NodeId, ClientId, &Snapshot),
         chart: &SpaceTimeDiagram,
-        LaneOptions { clients, max_gap }: LaneOptions<'_>,
+        clients: &BTreeSet<ClientId>,
+        max_gap: u16,
     ) -> Option<Self> {
         let replicas = snapshot.view.replicas.len();
         let partitions = chart.bars.iter().filter(|bar| matches!(bar.kind, FaultIntervalKind::Partition(_)));
@@ -141,15 +136,8 @@ impl LaneLayout {
 pub(crate) struct SpaceTimeViewState {
     /// Steps of the series 1, 2, 5 away from the usual width. Negative: less time in the picture.
     pub(crate) zoom: i8,
-    pub(crate) highlight: CausalHighlight,
-}
-
-/// `Cone`: the causal past and future of the last event at the selected replica are highlighted.
-#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum CausalHighlight {
-    #[default]
-    Off,
-    Cone,
+    /// True if the causal past and future of the last event at the selected replica are highlighted.
+    pub(crate) shows_cone: bool,
 }
 
 /// In both directions.
