@@ -1,16 +1,21 @@
 //! Options with a name, in the order in which a key goes through them.
 
-/// `/// What it is` above `Variant "name",`.
+/// `/// What it is` above `Variant "name",`. An enum without names gets only `ALL`.
 macro_rules! choices {
-    ($(#[$about:meta])* pub enum $choice:ident { $($(#[$of:meta])* $variant:ident $name:literal,)* }) => {
+    ($(#[$about:meta])* pub enum $choice:ident { $($(#[$of:meta])* $variant:ident,)* }) => {
         $(#[$about])*
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
         pub enum $choice { $($(#[$of])* $variant,)* }
 
         impl $choice {
             /// All of them, in their order.
-            pub const ALL: [Self; [$($name),*].len()] = [$(Self::$variant),*];
+            pub const ALL: [Self; [$(Self::$variant),*].len()] = [$(Self::$variant),*];
+        }
+    };
+    ($(#[$about:meta])* pub enum $choice:ident { $($(#[$of:meta])* $variant:ident $name:literal,)* }) => {
+        choices! { $(#[$about])* pub enum $choice { $($(#[$of])* $variant,)* } }
 
+        impl $choice {
             pub fn name(self) -> &'static str {
                 match self { $(Self::$variant => $name,)* }
             }

@@ -4,7 +4,9 @@
 
 use std::{borrow::Cow, sync::LazyLock};
 
+use crate::terminal::choices::choices;
 use ratatui::style::Color;
+
 use serde_json::{Map, Value};
 
 /// How many colours the terminal has.
@@ -167,50 +169,37 @@ impl Rgb {
     }
 }
 
-/// The shape shown with a value: [`Glyphs::shape`](super::Glyphs::shape) draws it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum ValueShape {
-    /// ▲
-    Up,
-    /// ●
-    Disc,
-    /// ■
-    Square,
-    /// ◆
-    Diamond,
-    /// ▼
-    Down,
-    /// ★
-    Star,
-    /// △, and the next five, are only for a value whose own shape another value has.
-    HollowUp,
-    /// ◇
-    HollowDiamond,
-    /// ☆
-    HollowStar,
-    /// ▽
-    HollowDown,
-    /// □
-    HollowSquare,
-    /// ◐
-    HalfDisc,
+choices! {
+    /// The shape shown with a value: [`Glyphs::shape`](super::Glyphs::shape) draws it.
+    pub enum ValueShape {
+        /// ▲
+        Up,
+        /// ●
+        Disc,
+        /// ■
+        Square,
+        /// ◆
+        Diamond,
+        /// ▼
+        Down,
+        /// ★
+        Star,
+        /// △, and the next five, are only for a value whose own shape another value has.
+        HollowUp,
+        /// ◇
+        HollowDiamond,
+        /// ☆
+        HollowStar,
+        /// ▽
+        HollowDown,
+        /// □
+        HollowSquare,
+        /// ◐
+        HalfDisc,
+    }
 }
 
 impl ValueShape {
-    pub const ALL: [Self; 12] = [
-        Self::Up,
-        Self::Disc,
-        Self::Square,
-        Self::Diamond,
-        Self::Down,
-        Self::Star,
-        Self::HollowUp,
-        Self::HollowDiamond,
-        Self::HollowStar,
-        Self::HollowDown,
-        Self::HollowSquare,
-        Self::HalfDisc,
-    ];
     /// The number of shapes that a value can have by itself.
     const SOLID: usize = 6;
 }

@@ -101,42 +101,31 @@ impl KeyPress {
     }
 }
 
-/// One layer has the keyboard at a time. It binds each key to one action.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum KeymapLayer {
-    /// Most keys.
-    Main,
-    /// A line being typed. Keys without an action are text.
-    Prompt,
-    /// A list, filtered by typing. Keys without an action are text.
-    Choice,
-    /// A list of actions, searched by typing. Enter runs one.
-    Help,
-    /// A question to the class.
-    Question,
-    /// The table of operations. Its keys come before those of `Main`.
-    Operations,
-    /// The operations of an imported history.
-    History,
-    /// A presenter's remote. Its few keys come before those of `Main`.
-    Remote,
-    /// A question to the class, while a remote is in use.
-    RemoteQuestion,
+choices! {
+    /// One layer has the keyboard at a time. It binds each key to one action.
+    pub enum KeymapLayer {
+        /// Most keys.
+        Main,
+        /// A line being typed. Keys without an action are text.
+        Prompt,
+        /// A list, filtered by typing. Keys without an action are text.
+        Choice,
+        /// A list of actions, searched by typing. Enter runs one.
+        Help,
+        /// A question to the class.
+        Question,
+        /// The table of operations. Its keys come before those of `Main`.
+        Operations,
+        /// The operations of an imported history.
+        History,
+        /// A presenter's remote. Its few keys come before those of `Main`.
+        Remote,
+        /// A question to the class, while a remote is in use.
+        RemoteQuestion,
+    }
 }
 
 impl KeymapLayer {
-    pub const ALL: [Self; 9] = [
-        Self::Main,
-        Self::Prompt,
-        Self::Choice,
-        Self::Help,
-        Self::Question,
-        Self::Operations,
-        Self::History,
-        Self::Remote,
-        Self::RemoteQuestion,
-    ];
-
     /// The layer that takes the keys which this one does not bind.
     pub(super) fn fallback(self) -> Option<Self> {
         match self {

@@ -2,6 +2,7 @@
 
 use crate::{
     system::events::KeyCode,
+    terminal::choices::choices,
     tui::registry::{KeyChord, KeymapLayer},
 };
 
@@ -42,10 +43,9 @@ pub(crate) type ViewKeyBinding =
 
 macro_rules! names {
     ($(#[doc = $doc:literal] $view:ident $module:ident $name:literal $(keeps $state:ident)? $(key $key:literal)?,)*) => {
-        /// A narrow terminal shows only the current view. Its own keys act on every terminal.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-        pub enum View {
-            $(#[doc = $doc] $view,)*
+        choices! {
+            /// In the order of `Tab`. A narrow terminal shows only the current view. Its own keys act on every terminal.
+            pub enum View { $(#[doc = $doc] $view $name,)* }
         }
 
         impl Default for View {
@@ -55,16 +55,6 @@ macro_rules! names {
         }
 
         impl View {
-            /// In the order Tab goes through them.
-            pub const ALL: [Self; [$(Self::$view),*].len()] = [$(Self::$view),*];
-
-            /// For the palette and the command line.
-            pub fn name(self) -> &'static str {
-                match self {
-                    $(Self::$view => $name,)*
-                }
-            }
-
             /// The description in one line.
             pub fn doc(self) -> &'static str {
                 match self {
