@@ -11,7 +11,7 @@ use crate::{
     scenario::builtin_presets,
 };
 
-use super::ui::{FilterList, ListChoice, ListEntry, ListKind, Overlay, Ui};
+use super::ui::{ListChoice, ListEntry, ListKind, Ui};
 
 impl Ui {
     #[must_use]
@@ -34,15 +34,11 @@ impl Ui {
             }
         };
         let lessons = (1..).zip(course).map(|(number, lesson): (u32, _)| {
-            ListEntry::new(
-                ListChoice::Name(lesson.clone()),
-                format!("{number} {}", lesson_name(lesson)),
-                title(lesson),
-            )
+            let label = format!("{number} {}", lesson_name(lesson));
+            ListEntry::new(ListChoice::Name(lesson.clone()), label, title(lesson))
         });
         let first = ListEntry::new(choice, label, text);
-        let list = FilterList::new(std::iter::once(first).chain(lessons).collect());
-        self.overlay = Overlay::Choice(ListKind::Preset, list);
+        self.open_list(ListKind::Preset, std::iter::once(first).chain(lessons).collect());
         self
     }
 }

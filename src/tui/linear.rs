@@ -138,9 +138,7 @@ impl Repl {
                 effects.extend(self.ui.type_text(arguments, snapshot));
                 effects.extend(self.ui.on_action(Action::Accept, snapshot));
             }
-            Overlay::Choice(..) | Overlay::Help(_) => {
-                effects.extend(self.choose(name, arguments, snapshot, say));
-            }
+            Overlay::Choice(..) => effects.extend(self.choose(name, arguments, snapshot, say)),
             Overlay::None | Overlay::Question if arguments.is_empty() => {}
             Overlay::None | Overlay::Question => {
                 say(&format!("{name} takes no words: {} was not heeded", quoted(arguments)));

@@ -57,7 +57,7 @@ use crate::{
 pub use super::views::View;
 use super::{history::HistoryViewer, registry::KeymapLayer, views::ViewStates};
 pub(super) use admin_list::admin_entries;
-pub(super) use command_plan::{CommandPlan, next_removal, next_write};
+pub(super) use command_plan::{CommandPlan, check_several_replicas, next_removal, next_write};
 pub use effect::Effect;
 pub(super) use effect::{ActionResult, request_from_key};
 use explanation_panel::ExplanationPanel;
@@ -65,7 +65,7 @@ pub(super) use filter_list::FilterList;
 pub(super) use fog_mode::{FogMode, observer_name};
 pub(super) use last_frame::LastFrame;
 pub(super) use list_contents::{
-    action_entries, branch_entries, glossary_entries, palette_entries, preset_entries, replica_entries,
+    action_entries, branch_entries, glossary_entries, link_entries, palette_entries, preset_entries,
     with_heading,
 };
 pub(super) use list_entry::{ListChoice, ListEntry, PartitionEdit};
@@ -195,7 +195,7 @@ impl Ui {
     pub(crate) fn forget_old_run(&mut self) {
         self.class.reset();
         (self.question, self.partition_editor, self.views.operations) = Default::default();
-        if matches!(self.overlay, Overlay::Choice(..) | Overlay::Question) {
+        if !matches!(self.layer(), KeymapLayer::Help | KeymapLayer::Prompt) {
             self.overlay = Overlay::None;
         }
         // No line has this number, so only the times of the marks count.
@@ -222,7 +222,7 @@ impl Ui {
     pub fn layer(&self) -> KeymapLayer {
         match self.overlay {
             Overlay::None => self.base_layer(),
-            Overlay::Help(_) => KeymapLayer::Help,
+            Overlay::Choice(ListKind::Help, _) => KeymapLayer::Help,
             Overlay::Choice(..) => KeymapLayer::Choice,
             Overlay::Prompt(_) => KeymapLayer::Prompt,
             Overlay::Question if self.options.remote == Toggle::On => KeymapLayer::RemoteQuestion,

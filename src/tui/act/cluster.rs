@@ -9,8 +9,8 @@ use crate::{
         registry::Action,
         ui::{
             ActionResult, CommandPlan, Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay,
-            PartitionEdit, PartitionEditor, Ui, admin_entries, message_entries, message_fault_entries,
-            replica_entries, request_from_key,
+            PartitionEdit, PartitionEditor, Ui, admin_entries, check_several_replicas, link_entries,
+            message_entries, message_fault_entries, request_from_key,
         },
     },
 };
@@ -72,23 +72,19 @@ impl Ui {
     }
 
     pub(super) fn choose_second_replica(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
-        if snapshot.view.replicas.len() < 2 {
-            return Err(Refusal::SingleReplica);
-        }
-        let entries = replica_entries(snapshot, self.selection.replica.index());
+        check_several_replicas(snapshot)?;
+        let entries = link_entries(action, self.selection.replica, snapshot);
         Ok(self.open_list(ListKind::SecondReplica(action), entries))
     }
 
     /// Partitions or restores the link to another replica.
-    pub(super) fn change_link(&mut self, action: Action, other: usize, snapshot: &Snapshot) -> ActionResult {
-        let plan = CommandPlan::link(action, NodeId::at(other), &self.selection, snapshot)?;
+    pub(super) fn change_link(&mut self, action: Action, other: NodeId, snapshot: &Snapshot) -> ActionResult {
+        let plan = CommandPlan::link(action, self.selection.replica, other, snapshot)?;
         Ok(self.execute(action, plan, snapshot))
     }
 
     pub(super) fn open_partition_editor(&mut self, snapshot: &Snapshot) -> ActionResult {
-        if snapshot.view.replicas.len() < 2 {
-            return Err(Refusal::SingleReplica);
-        }
+        check_several_replicas(snapshot)?;
         self.partition_editor = PartitionEditor::new(self.selection.replica);
         Ok(self.open_list(ListKind::PartitionSides, self.partition_editor.entries(snapshot)))
     }

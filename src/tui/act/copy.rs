@@ -6,7 +6,7 @@ use crate::{
     system::IS_WEB_PAGE,
     terminal::shell::shell_quote,
     tui::{
-        ui::{ActionResult, Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui},
+        ui::{ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui},
         views::definition,
     },
 };
@@ -21,8 +21,10 @@ impl Ui {
 
     /// A text, and what it is.
     fn selected_text(&self, snapshot: &Snapshot) -> Option<(String, String)> {
-        if let Overlay::Help(list) | Overlay::Choice(_, list) = &self.overlay {
-            return selected_line(list);
+        if let Overlay::Choice(_, list) = &self.overlay {
+            let entry = *list.filtered().get(list.selected)?;
+            let line = format!("{}  {}", entry.label, entry.text);
+            return Some(("the chosen line".into(), line.trim().to_owned()));
         }
         if self.side_panel == SidePanel::Explanation && !snapshot.explanation.lines.is_empty() {
             let name = self.selection.replica_name(snapshot);
@@ -47,14 +49,8 @@ impl Ui {
             ),
             None => ("the command that opens this moment", format!("laggard '{link}'")),
         };
-        let entry =
-            |label, what: &'static str, text| ListEntry::new(ListChoice::Copy(what, text), label, what);
-        Ok(self
-            .open_list(ListKind::Copy, vec![entry("command", what, command), entry("link", LINK, address)]))
+        let entry = |(label, what, text)| ListEntry::new(ListChoice::Copy(what, text), label, what);
+        let entries = [("command", what, command), ("link", LINK, address)];
+        Ok(self.open_list(ListKind::Copy, entries.map(entry).into()))
     }
-}
-
-fn selected_line(list: &FilterList) -> Option<(String, String)> {
-    let entry = *list.filtered().get(list.selected)?;
-    Some(("the chosen line".into(), format!("{}  {}", entry.label, entry.text).trim().to_owned()))
 }

@@ -8,14 +8,14 @@ use crate::{
         picture::visible_text,
         registry::{self, Action, KeymapLayer},
         ui::{
-            ActionResult, ClusterLayout, Effect, FilterList, FogMode, ListEntry, ListKind, Overlay, Prompt,
-            PromptKind, SidePanel, Toggle, Ui, View, action_entries, glossary_entries, verdict_entries,
+            ActionResult, ClusterLayout, Effect, FogMode, ListEntry, ListKind, Overlay, Prompt, PromptKind,
+            SidePanel, Toggle, Ui, View, action_entries, glossary_entries, verdict_entries,
         },
     },
 };
 
 impl Ui {
-    pub(super) fn open_list(&mut self, kind: ListKind, entries: Vec<ListEntry>) -> Vec<Effect> {
+    pub(crate) fn open_list(&mut self, kind: ListKind, entries: Vec<ListEntry>) -> Vec<Effect> {
         self.open_overlay(Overlay::list(kind, entries))
     }
 
@@ -31,7 +31,7 @@ impl Ui {
         let keys = action_entries(self.base_layer());
         let terms = glossary_entries(&visible_text(self, snapshot));
         let parts = if snapshot.scenario.lesson.is_some() { [terms, keys] } else { [keys, terms] };
-        self.open_overlay(Overlay::Help(FilterList::new(parts.concat())))
+        self.open_list(ListKind::Help, parts.concat())
     }
 
     pub(super) fn toggle_side_panel(&mut self, panel: SidePanel) -> Vec<Effect> {
@@ -76,7 +76,7 @@ impl Ui {
                 self.view = View::Cluster;
                 return self.back_to_question();
             }
-            Overlay::Help(_) => return self.back_to_question(),
+            Overlay::Choice(ListKind::Help, _) => return self.back_to_question(),
             Overlay::Question => {
                 // Phones go on voting.
                 self.status.show("the question waits: Esc shows it again, n goes on");
@@ -93,10 +93,8 @@ impl Ui {
 
     pub(super) fn cycle_layout(&mut self, snapshot: &Snapshot) -> ActionResult {
         let next = self.options.layout.next();
-        self.set_layout(
-            if next == ClusterLayout::Zones && !has_zones(snapshot) { next.next() } else { next },
-            snapshot,
-        )
+        let next = if next == ClusterLayout::Zones && !has_zones(snapshot) { next.next() } else { next };
+        self.set_layout(next, snapshot)
     }
 
     pub(super) fn set_layout(&mut self, layout: ClusterLayout, snapshot: &Snapshot) -> ActionResult {

@@ -4,7 +4,7 @@ use std::mem;
 
 use crate::{
     action::Command,
-    base::KeyId,
+    base::{KeyId, NodeId},
     lab::{LaboratoryRequest, Snapshot, TrackedCondition},
     sentences::Refusal,
     terminal::{guard::MouseCapture, theme::Theme},
@@ -26,7 +26,6 @@ impl Ui {
                 self.filter_as_typed();
                 self.refilter(snapshot);
             }
-            Overlay::Help(list) => list.type_text(text),
             Overlay::Choice(kind, list) => {
                 list.type_text(text);
                 // With up to nine replicas one digit selects one.
@@ -36,7 +35,7 @@ impl Ui {
                     && number - 1 != self.selection.replica.index()
                 {
                     self.overlay = Overlay::None;
-                    let result = self.change_link(action, number - 1, snapshot);
+                    let result = self.change_link(action, NodeId::at(number - 1), snapshot);
                     return result.unwrap_or_else(|why| self.refuse_action(why));
                 }
             }
@@ -49,7 +48,7 @@ impl Ui {
         match &mut self.overlay {
             Overlay::Prompt(prompt) if action == Action::Complete => prompt.complete(snapshot),
             Overlay::Prompt(prompt) => prompt.edit_by(action),
-            Overlay::Help(list) | Overlay::Choice(_, list) => list.edit_by(action),
+            Overlay::Choice(_, list) => list.edit_by(action),
             Overlay::None | Overlay::Question => return Err(Refusal::NothingTyped),
         }
         self.filter_as_typed();
@@ -59,19 +58,11 @@ impl Ui {
 
     /// Arrow keys move in an open prompt or list, and otherwise select a replica.
     pub(super) fn navigate(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
-        match &mut self.overlay {
-            Overlay::Help(list) | Overlay::Choice(_, list) => {
-                list.move_selection(if action == Action::Up { -1 } else { 1 });
-                return Ok(Vec::new());
-            }
-            Overlay::Prompt(_) if !matches!(action, Action::Left | Action::Right) => {
-                return Err(Refusal::SingleLine);
-            }
-            Overlay::Prompt(prompt) => {
-                prompt.edit_by(action);
-                return Ok(Vec::new());
-            }
-            Overlay::None | Overlay::Question => {}
+        if matches!(self.overlay, Overlay::Prompt(_)) && !matches!(action, Action::Left | Action::Right) {
+            return Err(Refusal::SingleLine);
+        }
+        if self.overlay.is_typing() {
+            return self.edit(action, snapshot);
         }
         if matches!(action, Action::Up | Action::Down)
             && self.scroll_explanation(if action == Action::Up { -1 } else { 1 })
@@ -133,14 +124,6 @@ impl Ui {
                 self.overlay = Overlay::Prompt(prompt);
                 why.into()
             }),
-            Overlay::Help(list) => {
-                if let Some(ListChoice::Action(action)) = list.selected_choice() {
-                    self.back_to_question();
-                    return Ok(vec![Effect::Action(action)]);
-                }
-                self.overlay = Overlay::Help(list);
-                Err(Refusal::NoMatch)
-            }
             Overlay::Choice(kind, list) => self.choose(kind, list, snapshot),
             closed @ (Overlay::None | Overlay::Question) => {
                 self.overlay = closed;
@@ -170,64 +153,60 @@ impl Ui {
     }
 
     fn choose(&mut self, kind: ListKind, list: FilterList, snapshot: &Snapshot) -> ActionResult {
-        let request = match (kind, list.selected_choice()) {
-            (ListKind::SecondReplica(action), Some(ListChoice::Index(index))) => {
-                return self.change_link(action, index, snapshot);
+        let request = |request| vec![Effect::Request(request)];
+        Ok(match list.selected_choice() {
+            ListChoice::Action(action) => {
+                if kind == ListKind::Help {
+                    self.back_to_question();
+                }
+                vec![Effect::Action(action)]
             }
-            (ListKind::Branch, Some(ListChoice::Index(index))) => LaboratoryRequest::Switch(index),
-            (ListKind::Branch, Some(ListChoice::Mark(number))) => return self.go_to_mark(number, snapshot),
-            (ListKind::Session, Some(ListChoice::Index(index))) => {
+            ListChoice::Link(action, other) => self.change_link(action, other, snapshot)?,
+            ListChoice::Branch(index) => request(LaboratoryRequest::Switch(index)),
+            ListChoice::Mark(number) => self.go_to_mark(number, snapshot)?,
+            ListChoice::SessionSetting(index) => {
                 self.overlay = Overlay::Choice(kind, list);
                 let command = change_session(index, &mut self.selection, snapshot)?;
-                return Ok(command.map_or_else(Vec::new, |it| request_from_key(Action::Session, vec![it])));
+                command.map_or_else(Vec::new, |it| request_from_key(Action::Session, vec![it]))
             }
-            (ListKind::Verdicts, Some(ListChoice::Moment(at, node))) => {
+            ListChoice::Moment(at, node) => {
                 self.selection.replica = node;
-                LaboratoryRequest::SeekAnomaly(at)
+                request(LaboratoryRequest::SeekAnomaly(at))
             }
-            (ListKind::Verdicts, Some(ListChoice::Index(key))) if self.history().is_some() => {
-                return Ok(self.go_to_key(key));
+            ListChoice::HistoryKey(key) => self.go_to_key(key),
+            ListChoice::Until(condition) if kind == ListKind::Track => self.track(condition, snapshot),
+            ListChoice::Until(condition) => self.run_until(condition, snapshot),
+            ListChoice::Message(id) => self.open_message_faults(id, snapshot)?,
+            ListChoice::MessageFault(id, fault) => {
+                self.status.show_when_done(snapshot, "done; space lets time go on, u undoes".into());
+                request_from_key(Action::Messages, vec![Command::Message { id, fault }])
             }
-            (ListKind::Verdicts, Some(ListChoice::Index(_))) => {
+            ListChoice::Promotion(method) => self.promote_by(method, snapshot),
+            ListChoice::Admin(order) => {
+                request_from_key(Action::RepairNow, vec![Command::Admin(self.selection.replica, order)])
+            }
+            ListChoice::PartitionEdit(edit) => self.edit_partition(edit, list, snapshot)?,
+            ListChoice::Candidate(chosen) => self.compare_with(&chosen),
+            ListChoice::Copy(what, text) => vec![Effect::Copy { what: what.into(), text }],
+            ListChoice::Name(name) => vec![Effect::OpenPreset(name)],
+            ListChoice::ResumeLesson(lesson, step) => {
+                vec![Effect::OpenPreset(lesson), Effect::Request(LaboratoryRequest::RunScriptTo(step))]
+            }
+            ListChoice::Verdict => {
                 self.overlay = Overlay::Choice(kind, list);
                 return Err(Refusal::NothingBroken);
             }
-            (ListKind::Track, Some(ListChoice::Until(it))) => return Ok(self.track(it, snapshot)),
-            (_, Some(ListChoice::Until(condition))) => return Ok(self.run_until(condition, snapshot)),
-            (_, Some(ListChoice::Message(id))) => return self.open_message_faults(id, snapshot),
-            (_, Some(ListChoice::MessageFault(id, fault))) => {
-                self.status.show_when_done(snapshot, "done; space lets time go on, u undoes".into());
-                return Ok(request_from_key(Action::Messages, vec![Command::Message { id, fault }]));
-            }
-            (_, Some(ListChoice::Promotion(method))) => return Ok(self.promote_by(method, snapshot)),
-            (_, Some(ListChoice::Admin(order))) => {
-                return Ok(request_from_key(
-                    Action::RepairNow,
-                    vec![Command::Admin(self.selection.replica, order)],
-                ));
-            }
-            (_, Some(ListChoice::PartitionEdit(edit))) => return self.edit_partition(edit, list, snapshot),
-            (_, Some(ListChoice::Candidate(chosen))) => return Ok(self.compare_with(&chosen)),
-            (_, Some(ListChoice::Copy(what, text))) => {
-                return Ok(vec![Effect::Copy { what: what.into(), text }]);
-            }
-            (_, Some(ListChoice::Name(name))) => return Ok(vec![Effect::OpenPreset(name)]),
-            (_, Some(ListChoice::ResumeLesson(lesson, step))) => {
-                let request = LaboratoryRequest::RunScriptTo(step);
-                return Ok(vec![Effect::OpenPreset(lesson), Effect::Request(request)]);
-            }
-            (ListKind::Palette, Some(choice)) => return self.run_from_palette(&choice, snapshot),
-            _ => {
+            ListChoice::Term(_) | ListChoice::Heading => {
                 self.overlay = Overlay::Choice(kind, list);
                 return Err(Refusal::NoMatch);
             }
-        };
-        Ok(vec![Effect::Request(request)])
+            option => self.set_option(&option, snapshot)?,
+        })
     }
 
-    fn run_from_palette(&mut self, choice: &ListChoice, snapshot: &Snapshot) -> ActionResult {
+    /// The entries of the palette that change the screen itself.
+    fn set_option(&mut self, choice: &ListChoice, snapshot: &Snapshot) -> ActionResult {
         Ok(match *choice {
-            ListChoice::Action(action) => vec![Effect::Action(action)],
             ListChoice::View(view) => {
                 self.view = view;
                 Vec::new()

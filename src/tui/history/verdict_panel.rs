@@ -182,7 +182,7 @@ impl HistoryViewer {
             let ObjectHistory { key, operations } = &self.rows.imported.history.objects[object];
             let key = key.as_ref().map_or_else(|| "the only key".to_owned(), |key| truncated(key));
             let text = format!("{key}: {}{why}", pluralize(operations.len() as u64, "operation"));
-            ListEntry::new(ListChoice::Index(object), format!("{sign} {word}"), text)
+            ListEntry::new(ListChoice::HistoryKey(object), format!("{sign} {word}"), text)
         };
         self.by_urgency().into_iter().map(entry).collect()
     }

@@ -208,7 +208,7 @@ impl Repl {
         let mut effects = Vec::new();
         let mut choices = words.split(',').map(str::trim).filter(|word| !word.is_empty());
         let mut choice = choices.next().unwrap_or_default();
-        while let Overlay::Choice(_, list) | Overlay::Help(list) = &mut self.ui.overlay {
+        while let Overlay::Choice(_, list) = &mut self.ui.overlay {
             let Some(index) = find_entry(list, choice, name, say) else { break };
             list.selected = index;
             effects.extend(self.ui.on_action(Action::Accept, snapshot));

@@ -5,7 +5,7 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 use crate::{
     lab::Snapshot,
     terminal::paint::{ColourRole, Line, Painter, Position, Rect, Span, cells},
-    tui::ui::{FilterList, ListChoice, ListEntry, ListKind, Overlay, Prompt, StatusLine, Ui},
+    tui::ui::{FilterList, ListEntry, ListKind, Overlay, Prompt, StatusLine, Ui},
 };
 
 use super::{cures::draw_cures, footer::status_text};
@@ -24,19 +24,17 @@ pub(crate) fn draw_overlay(
     match &ui.overlay {
         // The question panel has its own place below the picture.
         Overlay::None | Overlay::Question => None,
-        Overlay::Help(help) => draw_list(paint, area, help, "Help: type to search, Enter runs, Esc closes"),
-        Overlay::Choice(kind, choices) => match &snapshot.explanation.cures {
-            Some(ranking) if *kind == ListKind::Cures => {
-                draw_cures(paint, area, (choices, ranking), snapshot)
-            }
-            _ => draw_list(paint, area, choices, &list_title(paint, *kind, ui, snapshot)),
-        },
+        Overlay::Choice(ListKind::Cures, list) if let Some(ranking) = &snapshot.explanation.cures => {
+            draw_cures(paint, area, (list, ranking), snapshot)
+        }
+        Overlay::Choice(kind, list) => draw_list(paint, area, list, &list_title(paint, *kind, ui, snapshot)),
         Overlay::Prompt(prompt) => draw_prompt(paint, area, ui.status.line.as_ref(), prompt),
     }
 }
 
 fn list_title(paint: &Painter<'_>, kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
     let title = match kind {
+        ListKind::Help => "Help: type to search, Enter runs, Esc closes",
         ListKind::SecondReplica(_) => "The link to which replica? A number or Enter",
         ListKind::Preset => "Presets: Enter opens",
         ListKind::Branch => "Branches: Enter goes over; this line stays as a branch",
@@ -62,9 +60,8 @@ fn list_title(paint: &Painter<'_>, kind: ListKind, ui: &Ui, snapshot: &Snapshot)
         ListKind::Copy => "Share this run: Enter copies",
         ListKind::Palette => "Everything, by name: type, Enter",
         ListKind::Session => {
-            let client =
-                snapshot.view.clients.get(ui.selection.client.index()).map_or("", |client| &client.name);
-            return format!("Session of {}: Enter changes, Esc closes", paint.clip(client, 20));
+            let client = paint.clip(snapshot.view.names.client(ui.selection.client), 20);
+            return format!("Session of {client}: Enter changes, Esc closes");
         }
     };
     title.to_owned()
@@ -111,7 +108,7 @@ fn draw_list(paint: &mut Painter<'_>, area: Rect, list: &FilterList, title: &str
 /// The columns for labels. Wide enough to tell different labels apart, within the limits.
 fn label_width(entries: &[ListEntry]) -> usize {
     let widest = entries.iter().map(|entry| entry.label.width()).max().unwrap_or(0);
-    let labels = entries.iter().filter(|entry| entry.choice != ListChoice::Heading);
+    let labels = entries.iter().filter(|entry| !entry.is_heading());
     let mut labels: Vec<&str> = labels.map(|entry| &*entry.label).collect();
     labels.sort_unstable();
     labels.dedup();
@@ -125,7 +122,7 @@ fn label_width(entries: &[ListEntry]) -> usize {
 }
 
 fn entry_line(paint: &Painter<'_>, entry: &ListEntry, width: usize, role: ColourRole) -> Line<'static> {
-    if entry.choice == ListChoice::Heading {
+    if entry.is_heading() {
         return paint.span_line(format!(" {}", entry.label), ColourRole::Title);
     }
     let label = paint.clip(&entry.label, width);

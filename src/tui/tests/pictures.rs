@@ -207,7 +207,6 @@ fn kept_sizes(name: &str) -> &'static [(u16, u16)] {
 fn shown(stage: &Stage) -> String {
     let (ui, replicas) = (&stage.ui, stage.snapshot().view.replicas.len());
     match (&ui.overlay, ui.view) {
-        (Overlay::Help(_), _) => "help".into(),
         (Overlay::Choice(purpose, _), _) => format!("{purpose:?}"),
         (Overlay::Prompt(_), _) => "a line".into(),
         (Overlay::Question, _) => "a question".into(),
@@ -235,7 +234,7 @@ fn the_screen_looks_right() {
     let clusters =
         ["grid of 3", "ring of 5", "zones of 5", "grid of 64", "grid of 1000", "fog", "fog of a client"];
     let lists = ["Messages", "Verdicts", "Palette", "Branch", "PartitionSides", "Session", "MessageFault"];
-    let others = ["RunUntil", "Compare", "help", "a line", "a question"];
+    let others = ["RunUntil", "Compare", "Help", "a line", "a question"];
     for what in views.chain(clusters).chain(lists).chain(others) {
         assert!(seen.contains(what), "no picture of {what}");
     }

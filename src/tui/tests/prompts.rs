@@ -6,7 +6,7 @@ use crate::{
     sentences::Refusal,
     tui::{
         registry::{Action, KeymapLayer},
-        ui::{Overlay, View},
+        ui::{ListKind, Overlay, View},
     },
 };
 
@@ -69,7 +69,7 @@ fn pasted_control_characters_and_new_lines_are_left_out() {
     assert_eq!(typed(&stage), "gr[31meen|9");
     stage.keys("⎋?");
     stage.ui.type_text("part\r\n", &snapshot);
-    let Overlay::Help(list) = &stage.ui.overlay else { panic!("help is up") };
+    let Overlay::Choice(ListKind::Help, list) = &stage.ui.overlay else { panic!("help is up") };
     assert_eq!(list.filter, "part");
 }
 
@@ -192,7 +192,7 @@ fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
     for keys in ["w|||?", "w|||:"] {
         let mut stage = Stage::after(3, keys);
         let bar = |stage: &Stage| match &stage.ui.overlay {
-            Overlay::Help(list) | Overlay::Choice(_, list) => list.selected,
+            Overlay::Choice(_, list) => list.selected,
             other => panic!("a list is up, not {other:?}"),
         };
         let (before, scroll, snapshot) = (bar(&stage), stage.ui.scroll, stage.snapshot());

@@ -35,12 +35,9 @@ impl CommandPlan {
 
     pub(crate) fn isolate(selection: &Selection, snapshot: &Snapshot) -> PlanResult {
         let (node, name) = (selection.replica, selection.replica_name(snapshot));
-        let shapes = || snapshot.view.partitions.iter().map(|partition| &partition.shape);
-        let blocks = |from, to| shapes().any(|shape| shape.blocks(from, to));
-        let mut others = (0..snapshot.view.replicas.len()).map(NodeId::at).filter(|other| *other != node);
-        if snapshot.view.replicas.len() < 2 {
-            return Err(Refusal::SingleReplica);
-        }
+        check_several_replicas(snapshot)?;
+        let blocks = |from, to| snapshot.view.partitions.iter().any(|it| it.shape.blocks(from, to));
+        let mut others = snapshot.run.simulation().node_ids().filter(|other| *other != node);
         if others.all(|other| blocks(node, other) && blocks(other, node)) {
             return Err(Refusal::AlreadyIsolated(name.into()));
         }
@@ -74,9 +71,7 @@ impl CommandPlan {
         if let Some(leader) = snapshot.view.settings.protocol.leader_role() {
             return Err(Refusal::NoRepair(leader));
         }
-        if snapshot.view.replicas.len() < 2 {
-            return Err(Refusal::SingleReplica);
-        }
+        check_several_replicas(snapshot)?;
         check_up(selection, snapshot)?;
         let name = selection.replica_name(snapshot);
         let text = format!("{name} exchanges all it holds with every other, both ways");
@@ -85,22 +80,15 @@ impl CommandPlan {
 
     /// Why the selected replica cannot become the primary.
     pub(crate) fn check_promotion(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {
-        if let Some(server) = SqlStatus::of(selection.replica, snapshot) {
-            check_up(selection, snapshot)?;
-            let name = selection.replica_name(snapshot).into();
-            return if server.is_running_as(SqlRole::Primary) {
-                Err(Refusal::AlreadyPrimary(name))
-            } else {
-                Ok(())
-            };
-        }
         let member = &snapshot.view.replicas[selection.replica.index()].member;
-        let member = member.as_ref().ok_or(Refusal::NoPrimary)?;
-        if member.region.is_some() {
-            return Err(Refusal::RegionsElect);
-        }
+        let is_primary = match (SqlStatus::of(selection.replica, snapshot), member) {
+            (Some(server), _) => server.is_running_as(SqlRole::Primary),
+            (None, None) => return Err(Refusal::NoPrimary),
+            (None, Some(member)) if member.region.is_some() => return Err(Refusal::RegionsElect),
+            (None, Some(member)) => member.role == MemberRole::Primary,
+        };
         check_up(selection, snapshot)?;
-        if member.role == MemberRole::Primary {
+        if is_primary {
             return Err(Refusal::AlreadyPrimary(selection.replica_name(snapshot).into()));
         }
         Ok(())
@@ -155,21 +143,13 @@ impl CommandPlan {
         Ok(Self::new(command, text))
     }
 
-    /// Partitions the link from the selected replica to another one, or heals it.
-    pub(crate) fn link(
-        action: Action,
-        other: NodeId,
-        selection: &Selection,
-        snapshot: &Snapshot,
-    ) -> PlanResult {
-        let node = selection.replica;
-        let link = format!("{}–{}", selection.replica_name(snapshot), snapshot.replica_name(other));
+    /// Partitions the link from `node` to another replica, or heals it.
+    pub(crate) fn link(action: Action, node: NodeId, other: NodeId, snapshot: &Snapshot) -> PlanResult {
+        let link = format!("{}–{}", snapshot.replica_name(node), snapshot.replica_name(other));
         if action == Action::PartitionLink {
             let command = Command::Partition { name: None, shape: PartitionShape::Link(node, other) };
-            return Ok(Self::new(
-                command,
-                format!("the link {link} is partitioned: what it carries dies there"),
-            ));
+            let text = format!("the link {link} is partitioned: what it carries dies there");
+            return Ok(Self::new(command, text));
         }
         let of_link = [PartitionShape::Link(node, other), PartitionShape::Link(other, node)];
         let partitions =
@@ -180,6 +160,10 @@ impl CommandPlan {
         }
         Ok(Self { commands, confirmation: format!("the link {link} is whole again") })
     }
+}
+
+pub(crate) fn check_several_replicas(snapshot: &Snapshot) -> Result<(), Refusal> {
+    if snapshot.view.replicas.len() < 2 { Err(Refusal::SingleReplica) } else { Ok(()) }
 }
 
 fn check_up(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {

@@ -29,9 +29,9 @@ impl FilterList {
         ranked_matches(entries, |entry| entry.match_rank(&self.filter))
     }
 
-    pub(crate) fn selected_choice(&self) -> Option<ListChoice> {
-        let entry = *self.filtered().get(self.selected)?;
-        (!entry.is_heading()).then(|| entry.choice.clone())
+    /// `Heading` also if no entry matches.
+    pub(crate) fn selected_choice(&self) -> ListChoice {
+        self.filtered().get(self.selected).map_or(ListChoice::Heading, |entry| entry.choice.clone())
     }
 
     /// Moves the selection and passes over headings.

@@ -1,6 +1,7 @@
 //! The entries of the lists that need nothing but data: presets, branches, replicas, help and the palette.
 
 use crate::{
+    base::NodeId,
     check::pluralize,
     classroom::course::lesson_name,
     lab::{Branch, Snapshot},
@@ -47,10 +48,12 @@ pub(crate) fn with_heading(heading: &str, mut entries: Vec<ListEntry>) -> Vec<Li
     entries
 }
 
-/// All replicas but one.
-pub(crate) fn replica_entries(snapshot: &Snapshot, except: usize) -> Vec<ListEntry> {
-    let replicas = snapshot.view.replicas.iter().enumerate().filter(|(index, _)| *index != except);
-    replicas.map(|(index, replica)| ListEntry::numbered(index, &*replica.name)).collect()
+/// The links from a replica to all others, for an action that partitions or restores one.
+pub(crate) fn link_entries(action: Action, from: NodeId, snapshot: &Snapshot) -> Vec<ListEntry> {
+    let entry = |to: NodeId| {
+        ListEntry::new(ListChoice::Link(action, to), (to.index() + 1).to_string(), snapshot.replica_name(to))
+    };
+    snapshot.run.simulation().node_ids().filter(|to| *to != from).map(entry).collect()
 }
 
 pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
@@ -59,7 +62,7 @@ pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
         let (fork, end) = (branch.fork_point.at, branch.end.at);
         let last = branch.log.last().map_or("no command", |logged| logged.command.name());
         let text = format!("parted at {fork}, went on to {end}: {commands}, the last a {last}");
-        ListEntry::numbered(index, text)
+        ListEntry::new(ListChoice::Branch(index), (index + 1).to_string(), text)
     };
     snapshot.run.branches().iter().enumerate().map(entry).collect()
 }
@@ -82,9 +85,8 @@ pub(crate) fn preset_entries() -> Vec<ListEntry> {
 
 /// Everything that has a name: actions, views, layouts, themes, options and presets.
 pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
-    let has_key = |entry: &&ActionEntry| {
-        !entry.keys_in(KeymapLayer::Main).is_empty() && !matches!(entry.action, Action::Pick(_))
-    };
+    let has_key =
+        |it: &&ActionEntry| it.is_bound_in(KeymapLayer::Main) && !matches!(it.action, Action::Pick(_));
     let actions = ActionGroup::ALL.into_iter().flat_map(registry::group).filter(has_key).map(|entry| {
         let key = registry::key_in(KeymapLayer::Main, entry.action).unwrap_or_default();
         ListEntry::new(ListChoice::Action(entry.action), entry.name, format!("{key}  {}", entry.doc))
@@ -106,10 +108,8 @@ pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
         MouseCapture::Off => (MouseCapture::On, "on: clicks pick and press, the wheel scrolls"),
     };
     entries.push(named(ListChoice::Mouse(mouse), "mouse", text));
-    entries
-        .extend(AsciicastVersion::ALL.map(|version| {
-            named(ListChoice::Cast(version), "recordings", &format!("as {}", version.name()))
-        }));
+    let cast = |it: AsciicastVersion| named(ListChoice::Cast(it), "recordings", &format!("as {}", it.name()));
+    entries.extend(AsciicastVersion::ALL.map(cast));
     entries.extend(builtin_presets().map(|(name, title)| {
         ListEntry::new(ListChoice::Name(name.into()), "open", format!("open {name}: {title}"))
     }));

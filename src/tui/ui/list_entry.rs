@@ -25,7 +25,15 @@ pub(crate) struct ListEntry {
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum ListChoice {
     Action(Action),
-    Index(usize),
+    /// The other end of a link to partition or restore.
+    Link(Action, NodeId),
+    Branch(usize),
+    /// The index of a setting of the selected client's session.
+    SessionSetting(usize),
+    /// The index of a key of an imported history.
+    HistoryKey(usize),
+    /// A verdict without a moment to go to.
+    Verdict,
     /// A preset.
     Name(String),
     /// A moment to go to, and the replica to select there.
@@ -72,11 +80,6 @@ impl ListEntry {
         Self { choice, label: label.into(), text: text.into() }
     }
 
-    /// Entry `index` of a list, with its number from 1.
-    pub(crate) fn numbered(index: usize, text: impl Into<String>) -> Self {
-        Self::new(ListChoice::Index(index), (index + 1).to_string(), text)
-    }
-
     pub(crate) fn heading(text: &str) -> Self {
         Self::new(ListChoice::Heading, text, "")
     }
@@ -96,11 +99,7 @@ impl ListEntry {
             }
             ListChoice::Name(name) => {
                 let preset = PRESETS.iter().find(|preset| preset.name == name);
-                let by_title = || {
-                    preset
-                        .and_then(|preset| preset.match_rank(wanted))
-                        .map(|rank| rank.max(MatchRank::Phrase))
-                };
+                let by_title = || Some(preset?.match_rank(wanted)?.max(MatchRank::Phrase));
                 match_rank(wanted, name, "").or_else(by_title).or_else(|| match_rank(wanted, name, &text))
             }
             // `N3` and `ryw` are other spellings of terms.

@@ -8,7 +8,6 @@ use super::{FilterList, ListEntry, Prompt};
 pub(crate) enum Overlay {
     #[default]
     None,
-    Help(FilterList),
     Choice(ListKind, FilterList),
     Prompt(Prompt),
     Question,
@@ -17,6 +16,7 @@ pub(crate) enum Overlay {
 /// What a list is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ListKind {
+    Help,
     /// The other end of a link to partition or restore.
     SecondReplica(Action),
     Preset,
@@ -53,7 +53,7 @@ impl Overlay {
 
     /// True if letters are text, not keys.
     pub(crate) fn is_typing(&self) -> bool {
-        matches!(self, Self::Prompt(_) | Self::Choice(..) | Self::Help(_))
+        matches!(self, Self::Prompt(_) | Self::Choice(..))
     }
 
     /// The open list of a kind.

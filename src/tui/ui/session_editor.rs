@@ -72,7 +72,7 @@ pub(crate) fn session_entries(selection: &Selection, glyphs: &Glyphs, snapshot: 
                 ("w and r", "go to the selected replica, whatever the route is".into())
             }
         };
-        ListEntry::new(ListChoice::Index(index), label, text)
+        ListEntry::new(ListChoice::SessionSetting(index), label, text)
     };
     SessionSetting::all().enumerate().map(entry).collect()
 }

@@ -1,9 +1,9 @@
 //! Every verdict on the run, the anomalies that show it, and the anomalies that the clock may stop at.
 
 use crate::{
-    check::{Evidence, PropertyVerdict, Verdict},
+    check::{PropertyVerdict, Verdict},
     lab::Snapshot,
-    terminal::theme::Glyphs,
+    terminal::paint::{Glyphs, join},
 };
 
 use super::{ListChoice, ListEntry, anomaly_stop_entries};
@@ -12,27 +12,23 @@ const MAX_ANOMALIES: usize = 40;
 
 pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut entries = vec![ListEntry::heading("Verdicts up to now")];
-    let verdicts = snapshot.verdicts.iter().enumerate();
-    entries.extend(verdicts.map(|(index, verdict)| verdict_entry(index, verdict, glyphs, snapshot)));
+    entries.extend(snapshot.verdicts.iter().map(|verdict| verdict_entry(verdict, glyphs, snapshot)));
     let anomalies = snapshot.run.known_anomalies();
     if anomalies.count() > 0 {
         entries.push(ListEntry::heading("Anomalies of this line, the newest first"));
     }
     entries.extend(anomalies.iter().rev().take(MAX_ANOMALIES).map(|anomaly| {
         let ahead = if anomaly.at.step > snapshot.view.position.step { " (ahead)" } else { "" };
-        let evidence = join_evidence(anomaly.evidence.iter().rev());
-        ListEntry::new(
-            ListChoice::Moment(anomaly.at, anomaly.node),
-            anomaly.at.at.to_string(),
-            format!("{}{ahead}: {evidence}", anomaly.kind.name()),
-        )
+        let evidence = join(anomaly.evidence.iter().rev().map(|it| &it.text), "; ");
+        let text = format!("{}{ahead}: {evidence}", anomaly.kind.name());
+        ListEntry::new(ListChoice::Moment(anomaly.at, anomaly.node), anomaly.at.at.to_string(), text)
     }));
     entries.push(ListEntry::heading("Stop the clock as soon as it comes"));
     entries.extend(anomaly_stop_entries());
     entries
 }
 
-fn verdict_entry(index: usize, judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot) -> ListEntry {
+fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot) -> ListEntry {
     let PropertyVerdict { subject, verdict, first_anomaly, location, says } = judged;
     let (mark, word) = match verdict {
         Verdict::Holds => (glyphs.check_marks.0, "holds"),
@@ -47,13 +43,8 @@ fn verdict_entry(index: usize, judged: &PropertyVerdict, glyphs: &Glyphs, snapsh
     };
     let mut text = format!("{}: {says}", subject.name(&snapshot.view.keys));
     if !evidence.is_empty() {
-        text += " | ";
-        text += &join_evidence(evidence.iter());
+        text = format!("{text} | {}", join(evidence.iter().map(|it| &it.text), "; "));
     }
-    let choice = place.map_or(ListChoice::Index(index), |(at, node)| ListChoice::Moment(at, node));
+    let choice = place.map_or(ListChoice::Verdict, |(at, node)| ListChoice::Moment(at, node));
     ListEntry::new(choice, format!("{mark} {word}"), text)
-}
-
-fn join_evidence<'a>(evidence: impl Iterator<Item = &'a Evidence>) -> String {
-    evidence.map(|evidence| &*evidence.text).collect::<Vec<_>>().join("; ")
 }

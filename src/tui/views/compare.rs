@@ -26,7 +26,7 @@ use crate::{
         knobs::{Knob, KnobState},
         panels,
         registry::Action,
-        ui::{Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay, Ui, View, branch_entries},
+        ui::{Effect, ListChoice, ListEntry, ListKind, Overlay, Ui, View, branch_entries, with_heading},
     },
 };
 
@@ -226,20 +226,12 @@ impl Ui {
                 Vec::new()
             }
             (None, _) => {
-                let mut entries = Vec::new();
-                let preventions = &snapshot.explanation.preventions;
-                if !preventions.is_empty() {
-                    entries.push(ListEntry::heading("What would have prevented it"));
-                    entries.extend(preventions.iter().cloned().map(change_entry));
-                }
+                let preventions = snapshot.explanation.preventions.iter().cloned().map(change_entry);
+                let mut entries = with_heading("What would have prevented it", preventions.collect());
                 entries.push(ListEntry::heading("The same seed and commands, from the beginning, with"));
-                entries.extend(cluster_wide_candidates(snapshot));
-                entries.extend(knob_candidates(snapshot));
-                if !snapshot.run.branches().is_empty() {
-                    entries.push(ListEntry::heading("An abandoned future"));
-                    entries.extend(branch_candidates(snapshot));
-                }
-                self.open_overlay(Overlay::Choice(ListKind::Compare, FilterList::new(entries)))
+                entries.extend(cluster_wide_candidates(snapshot).chain(knob_candidates(snapshot)));
+                entries.extend(with_heading("An abandoned future", branch_candidates(snapshot).collect()));
+                self.open_list(ListKind::Compare, entries)
             }
         }
     }
@@ -254,7 +246,8 @@ impl Ui {
     pub(crate) fn refresh_cures(&mut self, snapshot: &Snapshot) {
         let Some(list) = self.overlay.list_of(ListKind::Cures) else { return };
         let first = list.filtered().iter().position(|entry| !entry.is_heading());
-        let chosen = list.selected_choice().filter(|_| first != Some(list.selected));
+        let chosen = Some(list.selected_choice())
+            .filter(|it| *it != ListChoice::Heading && first != Some(list.selected));
         list.entries = cure_entries(snapshot);
         list.selected =
             list.filtered().iter().position(|entry| Some(&entry.choice) == chosen.as_ref()).unwrap_or(0);
