@@ -78,6 +78,11 @@ pub fn key_in(layer: KeymapLayer, action: Action) -> Option<String> {
     entry(action)?.keys_in(layer).iter().find(|chord| !is_hidden(chord)).map(KeyChord::to_string)
 }
 
+/// The key of an action while nothing lies over the view, for a sentence that names it.
+pub(crate) fn main_key(action: Action) -> String {
+    key_in(KeymapLayer::Main, action).unwrap_or_default()
+}
+
 /// The actions for the line of key hints, the most useful first. Those that only this layer has come before all others.
 pub fn hints(layer: KeymapLayer) -> impl Iterator<Item = &'static ActionEntry> {
     let is_main = matches!(layer, KeymapLayer::Main | KeymapLayer::Operations | KeymapLayer::Remote);

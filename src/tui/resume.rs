@@ -10,7 +10,7 @@ use crate::{
 };
 
 use super::{
-    registry::{self, Action, KeymapLayer},
+    registry::{self, Action},
     ui::{Overlay, QuestionPanel, Ui},
 };
 
@@ -36,7 +36,7 @@ impl SessionResumer {
     pub(super) fn new(folder: Option<&JournalFolder>, ui: &mut Ui) -> Self {
         let last_session = folder.and_then(|folder| folder.last_session(None));
         if let Some(EndedSession { title, .. }) = &last_session {
-            let key = registry::key_in(KeymapLayer::Main, Action::Resume).unwrap_or_default();
+            let key = registry::main_key(Action::Resume);
             let offer = format!("{key} resumes the last session");
             ui.status.show(match &ui.status.line {
                 Some(before) => format!("{offer}; {before}"),

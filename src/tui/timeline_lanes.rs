@@ -18,7 +18,7 @@ use crate::{
 };
 
 use super::{
-    registry::{self, Action, KeymapLayer},
+    registry::{Action, main_key},
     scale::TimeScale,
 };
 
@@ -44,7 +44,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, snapsh
         draw_lane(paint, rows.take_top(1), scale, (lane, snapshot.end.at));
         let (whole, part) = (paint.glyphs.block, paint.glyphs.levels[3]);
         let legend =
-            format!("  {whole} true  {part} for part of the time  {} for another", key(Action::Track));
+            format!("  {whole} true  {part} for part of the time  {} for another", main_key(Action::Track));
         let line =
             vec![paint.span(lane.label.to_string(), ColourRole::Text), paint.span(legend, ColourRole::Dim)];
         paint.line(indented(rows.take_top(1)), 0, &Line::from(line));
@@ -57,10 +57,6 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, snapsh
     }
 }
 
-fn key(action: Action) -> String {
-    registry::key_in(KeymapLayer::Main, action).unwrap_or_default()
-}
-
 fn curve_height(screen: Rect) -> u16 {
     if screen.height >= TALL_SCREEN { 4 } else { 2 }
 }
@@ -69,9 +65,9 @@ fn curve_height(screen: Rect) -> u16 {
 fn caption(curve: &LuckCurve, screen: Rect) -> Vec<(String, ColourRole)> {
     let [heading, mut finding] = curve.sentences();
     if curve.turning_point().is_some() {
-        finding = format!("{finding} {} goes there.", key(Action::TurningPoint));
+        finding = format!("{finding} {} goes there.", main_key(Action::TurningPoint));
     }
-    let with_key = format!("{heading} ({} hides)", key(Action::LuckCurve));
+    let with_key = format!("{heading} ({} hides)", main_key(Action::LuckCurve));
     let heading = if cells(with_key.len()) + INDENT <= screen.width { with_key } else { heading };
     let rows = |text: &str, role| {
         wrap(text, screen.width.saturating_sub(INDENT))
@@ -124,7 +120,7 @@ fn draw_curve(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, curve: &Luc
     }
     if let Some(at) = curve.turning_point() {
         let place = Position::new(scale.column(at.at), area.y);
-        paint.cell(place, &key(Action::TurningPoint), paint.style(ColourRole::HintKey));
+        paint.cell(place, &main_key(Action::TurningPoint), paint.style(ColourRole::HintKey));
     }
     for (row, label) in [(0, "100%"), (area.height - 1, "0%")] {
         paint.line_right(area, row, &paint.span_line(label, ColourRole::Dim));

@@ -11,7 +11,7 @@ use crate::{
     scenario::Goal,
     sentences::{Refusal, SAVE_ANSWER},
     tui::{
-        registry::{self, Action, ActionGroup, KeymapLayer},
+        registry::{self, Action, ActionGroup},
         ui::{ActionResult, Effect, Overlay, QuestionPhase, SummaryPage, Ui, View, Votes},
     },
 };
@@ -195,7 +195,7 @@ impl Ui {
 
     /// Hides the names of all participants, or shows them again.
     pub(super) fn toggle_names(&mut self) -> Vec<Effect> {
-        let key = registry::key_in(KeymapLayer::Main, Action::Names).unwrap_or_default();
+        let key = registry::main_key(Action::Names);
         self.done(match self.class.toggle_names() {
             NameVisibility::Hidden => format!("names are hidden; {key} shows them"),
             NameVisibility::Shown => format!("names are shown; {key} hides them"),

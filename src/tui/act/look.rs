@@ -6,7 +6,7 @@ use crate::{
     terminal::theme::Theme,
     tui::{
         picture::visible_text,
-        registry::{self, Action, KeymapLayer},
+        registry::{self, Action},
         ui::{
             ActionResult, ClusterLayout, Effect, FogMode, ListEntry, ListKind, Overlay, Prompt, PromptKind,
             SidePanel, Toggle, Ui, View, action_entries, glossary_entries, verdict_entries,
@@ -103,7 +103,7 @@ impl Ui {
             return Err(Refusal::NoZones);
         }
         (self.options.layout, self.fog, self.view) = (layout, FogMode::Off, View::Cluster);
-        let key = registry::key_in(KeymapLayer::Main, Action::NextLayout).unwrap_or_default();
+        let key = registry::main_key(Action::NextLayout);
         Ok(self.done(match layout {
             ClusterLayout::Grid if has_zones => format!("layout: grid (next: {key})"),
             ClusterLayout::Grid => format!("layout: grid (next: {key}; no zones here)"),

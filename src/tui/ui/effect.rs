@@ -5,7 +5,7 @@ use crate::{
     lab::{CommandSource, LaboratoryRequest},
     sentences::Refusal,
     terminal::guard::MouseCapture,
-    tui::registry::{self, Action, KeymapLayer},
+    tui::registry::{self, Action},
 };
 
 #[derive(Debug)]
@@ -37,6 +37,6 @@ pub(crate) type ActionResult = Result<Vec<Effect>, Refusal>;
 
 /// Commands with the key that gave them.
 pub(crate) fn request_from_key(action: Action, commands: Vec<Command>) -> Vec<Effect> {
-    let key = registry::key_in(KeymapLayer::Main, action).unwrap_or_default();
+    let key = registry::main_key(action);
     vec![Effect::Request(LaboratoryRequest::Execute(commands, CommandSource::Key(key.into())))]
 }

@@ -3,7 +3,7 @@
 use crate::{
     lab::{Observer, Snapshot},
     sentences::Refusal,
-    tui::registry::{self, Action, KeymapLayer},
+    tui::registry::{self, Action},
 };
 
 use super::Selection;
@@ -39,7 +39,7 @@ impl FogMode {
 
     /// What the key for the fog does next.
     pub(crate) fn next_hint(self, selection: &Selection, snapshot: &Snapshot) -> String {
-        let key = registry::key_in(KeymapLayer::Main, Action::Fog).unwrap_or_default();
+        let key = registry::main_key(Action::Fog);
         match self.next(snapshot).observer(selection) {
             Some(next) => format!("{key} shows what {} can know", observer_name(next, snapshot)),
             None => format!("{key} lifts the fog"),

@@ -88,7 +88,7 @@ pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
     let has_key =
         |it: &&ActionEntry| it.is_bound_in(KeymapLayer::Main) && !matches!(it.action, Action::Pick(_));
     let actions = ActionGroup::ALL.into_iter().flat_map(registry::group).filter(has_key).map(|entry| {
-        let key = registry::key_in(KeymapLayer::Main, entry.action).unwrap_or_default();
+        let key = registry::main_key(entry.action);
         ListEntry::new(ListChoice::Action(entry.action), entry.name, format!("{key}  {}", entry.doc))
     });
     let named = |choice, label: &str, name: &str| ListEntry::new(choice, label, format!("{label} {name}"));

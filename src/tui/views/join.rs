@@ -26,7 +26,7 @@ use crate::{
     tui::{
         letters::{PixelSize, draw_large_text},
         qr_code::fit_qr_code,
-        registry::{self, Action, KeymapLayer},
+        registry::{Action, main_key},
         ui::{Effect, Ui, request_from_key},
     },
 };
@@ -160,15 +160,18 @@ fn split_address(address: &str, pixel_size: PixelSize, width: u16) -> Option<Vec
 }
 
 fn keys_text(ui: &Ui, served: &ServerInfo) -> String {
-    let key = |action| registry::key_in(KeymapLayer::Main, action).unwrap_or_default();
     let addresses = served.addresses.len();
     let next = (addresses > 1).then(|| {
         let number = ui.views.join.address % addresses + 1;
-        format!("{}: next address ({number} of {addresses})", key(Action::Right))
+        format!("{}: next address ({number} of {addresses})", main_key(Action::Right))
     });
     let people = (ui.class.state().places().count() > 0).then(|| {
         let turns = if ui.class.state().names == NameVisibility::Hidden { "show" } else { "hide" };
-        format!("{}: {turns} names   {}: take out the chosen one", key(Action::Names), key(Action::Delete))
+        format!(
+            "{}: {turns} names   {}: take out the chosen one",
+            main_key(Action::Names),
+            main_key(Action::Delete)
+        )
     });
     [next, people].into_iter().flatten().collect::<Vec<_>>().join("   ")
 }

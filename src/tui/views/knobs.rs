@@ -16,7 +16,7 @@ use crate::{
     terminal::paint::{ColourRole, Line, Painter, Rect, Span, spans_width},
     tui::{
         knobs::{Knob, KnobDirection, KnobResult, KnobState},
-        registry::{self, Action, KeymapLayer},
+        registry::{self, Action},
         ui::{Effect, PromptKind, Ui, View, request_from_key},
     },
 };
@@ -48,7 +48,7 @@ fn title(width: u16, ui: &Ui) -> String {
     if ui.export.is_some() {
         return "knobs".into();
     }
-    let key = registry::key_in(KeymapLayer::Main, Action::Knobs).unwrap_or_default();
+    let key = registry::main_key(Action::Knobs);
     let long = format!("knobs (up and down choose, left and right turn, Enter types, {key} closes)");
     let short = format!("knobs ({key} closes)");
     if long.width() + 4 <= usize::from(width) { long } else { short }
