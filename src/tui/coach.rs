@@ -68,7 +68,7 @@ pub(super) fn advised_key(ui: &Ui, snapshot: &Snapshot) -> Option<&'static str> 
 }
 
 fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
-    snapshot
+    let advice = snapshot
         .is_in_past()
         .then(|| advise(WriteInPast))
         .or_else(|| about_stale_read(ui, snapshot))
@@ -81,7 +81,9 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
         .or_else(|| partition::about_partitions(ui, snapshot))
         .or_else(|| about_beliefs(ui, snapshot))
         .or_else(|| about_divergence(ui, snapshot))
-        .unwrap_or_else(|| advise(about_agreement(ui, snapshot)))
+        .unwrap_or_else(|| advise(about_agreement(ui, snapshot)));
+    // The selected replica need not be selected again.
+    Advice { select: advice.select.filter(|(index, _)| *index != ui.selection.replica.index()), ..advice }
 }
 
 /// Only while the stale read is the newest event.
@@ -121,7 +123,7 @@ fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     };
     let (by, about) = nodes(snapshot).filter(up).find_map(wrong)?;
     let tip = InspectFalseBelief { by: name(snapshot, by), about: name(snapshot, about) };
-    Some(advise_at(by, tip, ui, snapshot))
+    Some(advise_at(by, tip, snapshot))
 }
 
 /// Replicas differ and there is no partition.
@@ -130,14 +132,14 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         return None;
     }
     if let Some(RepairPlan::Commands(commands, _)) = &snapshot.convergence_plan {
-        return commands.first().map(|command| about_repair(command, ui, snapshot));
+        return commands.first().map(|command| about_repair(command, snapshot));
     }
     let is_stale = |node: &NodeId| snapshot.is_stale(*node);
     let is_moving =
         snapshot.view.messages.iter().any(|message| message.held_since().is_none()) || is_applying(snapshot);
     let stale = std::iter::once(ui.selection.replica).chain(nodes(snapshot)).find(is_stale);
     if let Some(node) = stale.filter(|_| is_moving && snapshot.tally.reads == 0) {
-        return Some(advise_at(node, ReadBeforeCatchUp(name(snapshot, node)), ui, snapshot));
+        return Some(advise_at(node, ReadBeforeCatchUp(name(snapshot, node)), snapshot));
     }
     let is_hopeless = matches!(snapshot.convergence_plan, Some(RepairPlan::Nothing));
     Some(advise(if is_hopeless { WriteAgain } else { RunUntilAgreed }))

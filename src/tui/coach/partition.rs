@@ -40,7 +40,7 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         (.., Some(writer)) => about_second_client(writer, here, ui, snapshot)?,
         (false, true, None) => {
             let node = across.iter().min_by_key(|node| (clients_at(snapshot, **node).is_empty(), **node))?;
-            advise_at(*node, Tip::WriteAcross, ui, snapshot)
+            advise_at(*node, Tip::WriteAcross, snapshot)
         }
         (true, false, None) => advise(Tip::WriteOnThisSide(selected)),
         (false, false, None) => advise(Tip::HealAndCompare),
@@ -62,17 +62,10 @@ fn about_second_client(writer: ClientId, side: &[NodeId], ui: &Ui, snapshot: &Sn
         let changes = node != ui.selection.replica && !clients.contains(&ui.selection.client);
         clients.first().copied().filter(|_| changes).unwrap_or(ui.selection.client)
     };
-    let node = side
-        .iter()
-        .copied()
-        .min_by_key(|node| (client_at(*node) == writer, *node != ui.selection.replica))?;
+    let node = *side.iter().min_by_key(|it| (client_at(**it) == writer, **it != ui.selection.replica))?;
     let (client, name) = (client_at(node), client_name(snapshot, client_at(node)));
-    Some(advise_at(
-        node,
-        if client == writer { Tip::ChangeClient(name) } else { Tip::WriteAs(name) },
-        ui,
-        snapshot,
-    ))
+    let tip = if client == writer { Tip::ChangeClient(name) } else { Tip::WriteAs(name) };
+    Some(advise_at(node, tip, snapshot))
 }
 
 fn clients_at(snapshot: &Snapshot, node: NodeId) -> Vec<ClientId> {
@@ -104,8 +97,6 @@ fn unshared_writes(snapshot: &Snapshot, side: &[NodeId]) -> Vec<WriteId> {
     let count = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
     let is_own =
         |version: &Version| version.dot.counter > 0 && side.contains(&replica_of(version.dot.node, count).0);
-    let held = side
-        .iter()
-        .flat_map(|node| snapshot.view.replicas[node.index()].held[snapshot.focus.index()].versions());
+    let held = side.iter().flat_map(|node| snapshot.run.simulation().held(*node, snapshot.focus).versions());
     held.filter(|version| is_own(version) && !beyond(version.dot)).map(|version| version.id).collect()
 }

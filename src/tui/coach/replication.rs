@@ -22,11 +22,11 @@ pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let members = &policy.group_of(ui.selection.replica)?.members;
     let mut primaries = members.iter().filter(|node| is_leader(**node, snapshot));
     match (primaries.next(), primaries.next()) {
-        (None, _) => Some(about_missing_primary(policy, members, ui, snapshot)),
+        (None, _) => Some(about_missing_primary(policy, members, snapshot)),
         (Some(_), Some(_)) => {
             let end = match &snapshot.convergence_plan {
                 Some(RepairPlan::Commands(commands, _)) if !commands.is_empty() => {
-                    about_repair(&commands[0], ui, snapshot)
+                    about_repair(&commands[0], snapshot)
                 }
                 _ if snapshot.view.partitions.is_empty() => advise(Tip::RunUntilAgreed),
                 _ => advise(Tip::Heal),
@@ -34,11 +34,11 @@ pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
             let tip = Tip::EndSplitBrain { by: Box::new(end.tip), role: policy.leader_name() };
             Some(Advice { select: end.select, tip })
         }
-        (Some(primary), None) => about_isolated_primary(policy, *primary, ui, snapshot).or_else(|| {
+        (Some(primary), None) => about_isolated_primary(policy, *primary, snapshot).or_else(|| {
             let refuses = policy.writes_elsewhere == NonPrimaryWrites::Refuse;
             let is_idle = snapshot.convergence.converged() && is_untouched(snapshot);
             (refuses && is_idle && ui.selection.replica != *primary)
-                .then(|| advise_at(*primary, Tip::WriteAtPrimary, ui, snapshot))
+                .then(|| advise_at(*primary, Tip::WriteAtPrimary, snapshot))
         }),
     }
 }
@@ -54,10 +54,10 @@ pub(super) fn is_untouched(snapshot: &Snapshot) -> bool {
     snapshot.view.partitions.is_empty() && snapshot.tally.writes == 0
 }
 
-fn about_missing_primary(policy: &PrimaryPolicy, members: &[NodeId], ui: &Ui, snapshot: &Snapshot) -> Advice {
+fn about_missing_primary(policy: &PrimaryPolicy, members: &[NodeId], snapshot: &Snapshot) -> Advice {
     let is_up = |node: &&NodeId| snapshot.view.replicas[node.index()].status == NodeStatus::Up;
     let by_election = match (&policy.failover, members.iter().find(is_up)) {
-        (FailoverMode::Manual, Some(up)) => return advise_at(*up, Tip::Promote, ui, snapshot),
+        (FailoverMode::Manual, Some(up)) => return advise_at(*up, Tip::Promote, snapshot),
         (FailoverMode::Manual, None) => return advise(Tip::RestartOne),
         (FailoverMode::Monitors(_), _) => false,
         (FailoverMode::Members { .. }, _) => true,
@@ -66,12 +66,7 @@ fn about_missing_primary(policy: &PrimaryPolicy, members: &[NodeId], ui: &Ui, sn
 }
 
 /// A partition keeps the primary from most of its replicas, or a few replicas from it.
-fn about_isolated_primary(
-    policy: &PrimaryPolicy,
-    primary: NodeId,
-    ui: &Ui,
-    snapshot: &Snapshot,
-) -> Option<Advice> {
+fn about_isolated_primary(policy: &PrimaryPolicy, primary: NodeId, snapshot: &Snapshot) -> Option<Advice> {
     let members = &policy.group_of(primary)?.members;
     let sides = &snapshot.view.sides;
     let side = sides.iter().find(|side| side.contains(&primary)).filter(|_| sides.len() > 1)?;
@@ -85,7 +80,7 @@ fn about_isolated_primary(
     } else {
         (primary, Tip::WriteAtIsolated(old))
     };
-    Some(advise_at(node, tip, ui, snapshot))
+    Some(advise_at(node, tip, snapshot))
 }
 
 /// The region of the selected replica among the others.
@@ -165,7 +160,7 @@ impl RegionAdvisor<'_> {
             level: level.unwrap_or_else(|| self.regions.default_level()),
             bound: log.map(|log| (log.bound.versions, log.bound.time)),
         };
-        Some(if region == self.home { advise(tip) } else { advise_elsewhere(leader, tip, snapshot) })
+        Some(if region == self.home { advise(tip) } else { advise_at(leader, tip, snapshot) })
     }
 }
 
@@ -174,12 +169,8 @@ pub(super) fn advise(tip: Tip) -> Advice {
     Advice { select: None, tip }
 }
 
-/// At `node`, which the user selects first unless it is selected.
-pub(super) fn advise_at(node: NodeId, tip: Tip, ui: &Ui, snapshot: &Snapshot) -> Advice {
-    if node == ui.selection.replica { advise(tip) } else { advise_elsewhere(node, tip, snapshot) }
-}
-
-fn advise_elsewhere(node: NodeId, tip: Tip, snapshot: &Snapshot) -> Advice {
+/// At `node`, which the user selects first.
+pub(super) fn advise_at(node: NodeId, tip: Tip, snapshot: &Snapshot) -> Advice {
     Advice { select: Some((node.index(), name(snapshot, node))), tip }
 }
 
@@ -217,13 +208,13 @@ pub(super) fn recover(fault: NodeFault, node: NodeId, snapshot: &Snapshot) -> Ti
 }
 
 /// The first command of a plan that makes all replicas agree.
-pub(super) fn about_repair(repair: &Command, ui: &Ui, snapshot: &Snapshot) -> Advice {
+pub(super) fn about_repair(repair: &Command, snapshot: &Snapshot) -> Advice {
     match repair {
-        Command::Fault(fault, node) => advise_at(*node, recover(*fault, *node, snapshot), ui, snapshot),
+        Command::Fault(fault, node) => advise_at(*node, recover(*fault, *node, snapshot), snapshot),
         Command::Repair(Some(node)) | Command::Admin(node, _) => {
-            advise_at(*node, Tip::Repair(name(snapshot, *node)), ui, snapshot)
+            advise_at(*node, Tip::Repair(name(snapshot, *node)), snapshot)
         }
-        Command::Promote(node, _) => advise_at(*node, Tip::Promote, ui, snapshot),
+        Command::Promote(node, _) => advise_at(*node, Tip::Promote, snapshot),
         Command::Message { .. } => advise(Tip::DeliverHeldMessage),
         Command::SetLink { .. } => advise(Tip::StopLoss),
         _ => advise(Tip::Heal),

@@ -23,14 +23,14 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let primaries = || SqlStatus::all(snapshot).filter(|server| server.is_running_as(SqlRole::Primary));
     let offered = snapshot.run.simulation().offered(ServerPool::Primary);
     let Some(primary) = primaries().max_by_key(|server| offered.contains(&server.node)) else {
-        return Some(about_missing_primary(policy, ui, snapshot));
+        return Some(about_missing_primary(policy, snapshot));
     };
-    let at_primary = |tip| advise_at(primary.node, tip, ui, snapshot);
+    let at_primary = |tip| advise_at(primary.node, tip, snapshot);
     let primary_name = name(snapshot, primary.node);
     if primary.view.waiting_commits > 0 {
         return Some(at_primary(Tip::CancelCommit(primary_name)));
     }
-    about_partition(policy, primary, ui, snapshot)
+    about_partition(policy, primary, snapshot)
         .or_else(|| about_followers(primary, ui, snapshot).filter(|_| policy.patroni.is_none()))
         .or_else(|| {
             let is_idle = snapshot.convergence.converged() && is_untouched(snapshot);
@@ -38,17 +38,16 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         })
 }
 
-fn about_missing_primary(policy: &SqlPolicy, ui: &Ui, snapshot: &Snapshot) -> Advice {
+fn about_missing_primary(policy: &SqlPolicy, snapshot: &Snapshot) -> Advice {
     let is_coming = |server: SqlStatus<'_>| match server.view.role {
         SqlRole::Promoting(_) => server.is_running(),
         SqlRole::Primary => matches!(server.view.process, ProcessState::Starting(_)),
         SqlRole::Standby => false,
     };
-    let best = best_standby(SqlStatus::all(snapshot));
-    match best {
+    match best_standby(SqlStatus::all(snapshot)) {
         _ if policy.patroni.is_some() => advise(Tip::AwaitPatroni),
         Some(best) if !SqlStatus::all(snapshot).any(is_coming) => {
-            advise_at(best.node, Tip::Promote, ui, snapshot)
+            advise_at(best.node, Tip::Promote, snapshot)
         }
         _ => advise(Tip::RunUntilAgreed),
     }
@@ -61,12 +60,7 @@ fn best_standby<'a>(servers: impl Iterator<Item = SqlStatus<'a>>) -> Option<SqlS
 }
 
 /// Only the side of the primary takes writes, unless a server beyond the partition is promoted.
-fn about_partition(
-    policy: &SqlPolicy,
-    primary: SqlStatus<'_>,
-    ui: &Ui,
-    snapshot: &Snapshot,
-) -> Option<Advice> {
+fn about_partition(policy: &SqlPolicy, primary: SqlStatus<'_>, snapshot: &Snapshot) -> Option<Advice> {
     let side = snapshot.view.sides.iter().find(|side| side.contains(&primary.node))?;
     let beyond = || SqlStatus::all(snapshot).filter(|server| !side.contains(&server.node));
     let far = name(snapshot, beyond().next()?.node);
@@ -81,7 +75,7 @@ fn about_partition(
         }
         _ => (primary.node, Tip::WriteWithMajority { primary: old, far }),
     };
-    Some(advise_at(node, tip, ui, snapshot))
+    Some(advise_at(node, tip, snapshot))
 }
 
 /// A running server that does not follow the primary, or cannot; the selected one first.
@@ -99,5 +93,5 @@ fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Opti
         Some(_) => Tip::ReplaceData { server: own, primary },
         None => Tip::Follow { server: own, primary },
     };
-    Some(advise_at(server.node, tip, ui, snapshot))
+    Some(advise_at(server.node, tip, snapshot))
 }
