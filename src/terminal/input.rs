@@ -14,6 +14,6 @@ mod parser;
 mod read;
 mod sequence;
 
-pub(crate) use read::sleep_until;
 pub use read::{InputStream, size};
+pub(crate) use read::{now, sleep_until};
 pub use sequence::{Background, InputEvent};

@@ -10,7 +10,6 @@ use crate::{
     classroom::{bookmark::BookmarkWriter, participants::ClassState},
     lab::{ActorHandle, JournalFolder, LaboratoryRequest, Snapshot},
     latencies::find_preset,
-    scenario::Scenario,
     sentences::Refusal,
     system::{
         IS_WEB_PAGE,
@@ -20,7 +19,7 @@ use crate::{
         backdrop::BackgroundQuery,
         clipboard,
         guard::{self, TerminalGone, TerminalGuard, TerminationSignal},
-        input::{self, InputEvent, InputStream, sleep_until},
+        input::{self, InputEvent, InputStream, now, sleep_until},
         screen::{Screen, TerminalSink},
     },
 };
@@ -52,7 +51,7 @@ pub async fn run(
         return Ok(signal.exit_status());
     }
     // A recording also plays without its end, so a full disk is no error here.
-    drop(app.recording.map(|recording| recording.finish(app.screen.area().as_size(), now())));
+    drop(app.recording.map(|recording| recording.finish(app.screen.area().as_size())));
     input.await_answer().await;
     Ok(0)
 }
@@ -110,10 +109,15 @@ impl App {
             };
             let mut has_request = false;
             for effect in effects {
-                if matches!(effect, Effect::Quit) {
-                    return Ok(None);
+                let is_request = match effect {
+                    Effect::Quit => return Ok(None),
+                    Effect::Request(_) | Effect::OpenPreset(_) | Effect::Resume => true,
+                    _ => false,
+                };
+                match self.run_effect(effect, &snapshot) {
+                    Ok(()) => has_request |= is_request,
+                    Err(why) => self.ui.status.refuse(why),
                 }
-                has_request |= self.run_effect(effect, &snapshot);
             }
             if has_request {
                 // The next key acts on the result of this one. `next_event` notices if the actor is gone.
@@ -145,7 +149,7 @@ impl App {
     fn draw(&mut self, snapshot: &Snapshot) -> Result<(), TerminalGone> {
         let Self { ui, screen, recording, .. } = self;
         if screen.draw(|buffer| draw(ui, snapshot, buffer))? > 0 {
-            record(recording, ui, |recording| recording.write_frame(screen.bytes(), snapshot, now()));
+            record(recording, ui, |recording| recording.write_frame(screen.bytes(), snapshot));
         }
         let judges = self.ui.history().is_some_and(|history| history.history_verdict().is_none());
         let moves = judges || is_animated(snapshot);
@@ -209,7 +213,7 @@ impl App {
             InputEvent::Mouse(mouse) => return Ok(self.ui.on_mouse(mouse, snapshot)),
             InputEvent::Resize(size) | InputEvent::Resumed(size) => {
                 if self.screen.resize(size) {
-                    record(&mut self.recording, &mut self.ui, |it| it.write_resize(size, now()));
+                    record(&mut self.recording, &mut self.ui, |it| it.write_resize(size));
                 }
                 if is_resumed {
                     self.screen.repaint();
@@ -221,64 +225,45 @@ impl App {
         Ok(Vec::new())
     }
 
-    /// True if the actor has a request to answer.
-    fn run_effect(&mut self, effect: Effect, snapshot: &Snapshot) -> bool {
+    fn run_effect(&mut self, effect: Effect, snapshot: &Snapshot) -> Result<(), Refusal> {
         let size = self.screen.area().as_size();
-        let result = match effect {
-            Effect::Request(request) => {
-                send(&self.actor, request);
-                return true;
+        match effect {
+            Effect::Request(request) => send(&self.actor, request),
+            Effect::OpenPreset(name) => {
+                let scenario = Arc::new(find_preset(&name).map_err(|problems| problems.to_string())?);
+                send(&self.actor, LaboratoryRequest::Load(Arc::clone(&scenario), scenario.seed));
+                self.ui.reset();
+                self.ui.preset = Some(name);
             }
-            Effect::OpenPreset(name) => match find_preset(&name) {
-                Ok(scenario) => {
-                    self.load(Arc::new(scenario));
-                    self.ui.preset = Some(name);
-                    return true;
-                }
-                Err(problems) => Err(problems.to_string()),
-            },
-            Effect::Resume => {
-                return self.resumer.resume(&self.actor).map_err(|why| self.ui.status.refuse(why)).is_ok();
-            }
-            Effect::SaveSession | Effect::Screenshot | Effect::ToggleRecording => {
-                let result = match effect {
-                    Effect::SaveSession => save::session(snapshot),
-                    Effect::Screenshot => save::screenshot(size, &mut self.ui, snapshot),
-                    _ => self.toggle_recording(size, snapshot),
-                };
+            Effect::Resume => self.resumer.resume(&self.actor)?,
+            Effect::SaveSession => self.ui.status.show_file_result(save::session(snapshot)),
+            Effect::Screenshot => {
+                let result = save::screenshot(size, &mut self.ui, snapshot);
                 self.ui.status.show_file_result(result);
-                Ok(())
             }
-            Effect::Copy { what, text } => copy_to_clipboard(&text).map(|()| {
+            Effect::ToggleRecording => {
+                let result = self.toggle_recording(size, snapshot);
+                self.ui.status.show_file_result(result);
+            }
+            Effect::Copy { what, text } => {
+                guard::write(&clipboard::copy_sequence(&text)?).map_err(|error| error.to_string())?;
                 let owner = if IS_WEB_PAGE { "browser" } else { "terminal" };
                 self.ui.status.show(format!("copied {what}, if the {owner} allows it"));
-            }),
-            Effect::Mouse(mouse) => guard::set_mouse(mouse).map_err(|error| error.to_string()),
-            Effect::Suspend => guard::suspend().map_err(|error| error.to_string()),
-            Effect::Repaint => {
-                self.screen.repaint();
-                Ok(())
             }
+            Effect::Mouse(mouse) => guard::set_mouse(mouse).map_err(|error| error.to_string())?,
+            Effect::Suspend => guard::suspend().map_err(|error| error.to_string())?,
+            Effect::Repaint => self.screen.repaint(),
             // `Ui::on_action` and `run` have done these.
-            Effect::Action(_) | Effect::Quit => Ok(()),
-        };
-        if let Err(why) = result {
-            self.ui.status.refuse(why);
+            Effect::Action(_) | Effect::Quit => {}
         }
-        false
-    }
-
-    fn load(&mut self, scenario: Arc<Scenario>) {
-        let seed = scenario.seed;
-        send(&self.actor, LaboratoryRequest::Load(scenario, seed));
-        self.ui.reset();
+        Ok(())
     }
 
     fn toggle_recording(&mut self, size: Size, snapshot: &Snapshot) -> Result<String, String> {
         if let Some(recording) = self.recording.take() {
-            return recording.finish(size, now());
+            return recording.finish(size);
         }
-        let recording = ScreenRecording::start((size, self.ui.options.cast), snapshot, now())?;
+        let recording = ScreenRecording::start(size, self.ui.options.cast, snapshot)?;
         // The first picture must be the whole screen.
         self.screen.repaint();
         Ok(format!("recording {}; the same key stops", self.recording.insert(recording).name))
@@ -298,10 +283,6 @@ async fn poll_file(watcher: &mut Option<(PresetWatcher, Instant)>, ui: &mut Ui, 
     true
 }
 
-fn copy_to_clipboard(text: &str) -> Result<(), String> {
-    guard::write(&clipboard::copy_sequence(text)?).map_err(|error| error.to_string())
-}
-
 /// Writes to the recording, if there is one. An error ends it.
 fn record(
     recording: &mut Option<ScreenRecording>,
@@ -317,14 +298,6 @@ fn record(
 fn send(actor: &ActorHandle, request: LaboratoryRequest) {
     // `next_event` notices if the actor is gone.
     let _ = actor.requests.send(request);
-}
-
-#[expect(
-    clippy::disallowed_methods,
-    reason = "the pace of pictures and recordings; it never reaches the simulation"
-)]
-fn now() -> Instant {
-    Instant::now()
 }
 
 /// F12 panics in debug builds if the environment asks for it: a test shows that the program then restores the terminal.

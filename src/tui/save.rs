@@ -14,6 +14,7 @@ use crate::{
     system::describe_io_error,
     terminal::{
         cast::{AsciicastVersion, AsciicastWriter},
+        input::now,
         svg,
     },
 };
@@ -61,28 +62,19 @@ pub(super) struct ScreenRecording {
 
 impl ScreenRecording {
     /// The next picture must be the whole screen.
-    pub(super) fn start(
-        (size, version): (Size, AsciicastVersion),
-        snapshot: &Snapshot,
-        now: Instant,
-    ) -> Result<Self, String> {
+    pub(super) fn start(size: Size, version: AsciicastVersion, snapshot: &Snapshot) -> Result<Self, String> {
         let title = &snapshot.scenario.title;
         let cast = AsciicastWriter::new(version);
         let header = cast.header(size, title);
         let (name, file) = write_new(&format!("laggard-{}", file_stem(title)), "cast", header.as_bytes())?;
         let length = header.len() as u64;
         let (complete_length, header_length) = (length, length);
-        Ok(Self { name, file, complete_length, header_length, cast, began: now, last_marker: None })
+        Ok(Self { name, file, complete_length, header_length, cast, began: now(), last_marker: None })
     }
 
     /// Records the bytes that the terminal got, and a marker if the preset says something new.
-    pub(super) fn write_frame(
-        &mut self,
-        bytes: &[u8],
-        snapshot: &Snapshot,
-        now: Instant,
-    ) -> Result<(), String> {
-        let at = now - self.began;
+    pub(super) fn write_frame(&mut self, bytes: &[u8], snapshot: &Snapshot) -> Result<(), String> {
+        let at = now() - self.began;
         let text = snapshot.script.said.as_ref().and_then(|said| said.text()).map(str::to_owned);
         let mut lines = self.cast.output(at, bytes);
         if let Some(text) = text.as_ref().filter(|_| self.last_marker != text) {
@@ -92,13 +84,13 @@ impl ScreenRecording {
         self.write(&lines)
     }
 
-    pub(super) fn write_resize(&mut self, size: Size, now: Instant) -> Result<(), String> {
-        let line = self.cast.resized(now - self.began, size);
+    pub(super) fn write_resize(&mut self, size: Size) -> Result<(), String> {
+        let line = self.cast.resized(now() - self.began, size);
         self.write(&line)
     }
 
-    pub(super) fn finish(mut self, size: Size, now: Instant) -> Result<String, String> {
-        let line = self.cast.end(now - self.began, size);
+    pub(super) fn finish(mut self, size: Size) -> Result<String, String> {
+        let line = self.cast.end(now() - self.began, size);
         self.write(&line)?;
         Ok(format!("recorded {}", self.name))
     }

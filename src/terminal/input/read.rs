@@ -49,13 +49,8 @@ impl InputStream {
         let keyboard = TerminalReader::open()?;
         let (sender, bytes) = channel(READ_AHEAD);
         forward_input(move || keyboard.read(CHUNK), sender)?;
-        Ok(Self {
-            bytes,
-            signals: guard.take_signals(),
-            parser: InputParser::default(),
-            deadline: None,
-            asked_at: None,
-        })
+        let (signals, parser) = (guard.take_signals(), InputParser::default());
+        Ok(Self { bytes, signals, parser, deadline: None, asked_at: None })
     }
 
     /// Asks the terminal for its background colour. The answer, if one comes, is an [`InputEvent::Background`].
@@ -141,7 +136,8 @@ pub(crate) async fn sleep_until(instant: Option<Instant>) {
     }
 }
 
-#[expect(clippy::disallowed_methods, reason = "how long the terminal takes; it never reaches the simulation")]
-fn now() -> Instant {
+/// For the delays of the terminal, and the pace of pictures and recordings.
+#[expect(clippy::disallowed_methods, reason = "it never reaches the simulation")]
+pub(crate) fn now() -> Instant {
     Instant::now()
 }
