@@ -1,5 +1,7 @@
 //! What every panel draws with: a buffer, a theme, a set of glyphs, and the types that go with them.
 
+use std::ops::RangeInclusive;
+
 pub(crate) use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -36,6 +38,16 @@ impl Painter<'_> {
     /// A line of one role, to draw with [`Self::line`]; [`Self::text`] draws one at once.
     pub(crate) fn span_line(&self, text: impl Into<String>, role: ColourRole) -> Line<'static> {
         Line::from(self.span(text, role))
+    }
+
+    /// A line of several texts, each in its role.
+    pub(crate) fn mixed_line(&self, parts: &[(&str, ColourRole)]) -> Line<'static> {
+        parts.iter().map(|(text, role)| self.span(*text, *role)).collect()
+    }
+
+    /// The glyph of a role between blanks, as it stands before a sentence.
+    pub(crate) fn bullet(&self, role: ColourRole) -> Span<'static> {
+        self.span(format!(" {} ", self.glyphs.mark(role)), role)
     }
 
     /// The glyph of a role, in its colour.
@@ -117,10 +129,8 @@ impl Painter<'_> {
         role: ColourRole,
     ) -> Vec<Line<'static>> {
         let blanks = Span::styled(" ".repeat(lead.width()), lead.style);
-        let leads = std::iter::once(lead).chain(std::iter::repeat(&blanks));
-        let line =
-            |(lead, text): (&Span<'static>, String)| Line::from(vec![lead.clone(), self.span(text, role)]);
-        leads.zip(lines).map(line).collect()
+        let leads = std::iter::once(lead.clone()).chain(std::iter::repeat(blanks));
+        leads.zip(lines).map(|(lead, text)| lead + self.span(text, role)).collect()
     }
 
     /// A wide character left of `x` would cover the new character at `x`.
@@ -137,6 +147,12 @@ impl Painter<'_> {
         clip(text, width, self.glyphs.ellipsis)
     }
 
+    /// Shortens text to `width` columns, or fills it up with blanks.
+    pub(crate) fn pad(&self, text: &str, width: usize) -> String {
+        let text = self.clip(text, width);
+        format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))
+    }
+
     /// Draws a line that ends at the right edge. Returns the free columns left of it.
     pub(crate) fn line_right(&mut self, area: Rect, row: u16, line: &Line<'_>) -> u16 {
         let width = cells(line.width()).min(area.width);
@@ -151,6 +167,11 @@ impl Painter<'_> {
         if let Some(cell) = self.buffer.cell_mut(at) {
             cell.set_symbol(symbol).set_style(style);
         }
+    }
+
+    /// Draws the same symbol in these columns of row `y`.
+    pub(crate) fn fill_row(&mut self, columns: RangeInclusive<u16>, y: u16, symbol: &str, style: Style) {
+        columns.for_each(|x| self.cell(Position::new(x, y), symbol, style));
     }
 
     /// Draws the glyph of a role in one cell.
@@ -178,6 +199,16 @@ impl Painter<'_> {
         self.title(area, 1, title);
     }
 
+    /// Covers the last rows of an area with a rule and, below it, the lines. Returns the area of the lines.
+    pub(crate) fn bottom_panel(&mut self, area: Rect, rows: u16, title: &str, lines: &[Line<'_>]) -> Rect {
+        let panel = RemainingArea(area).take_bottom(rows);
+        self.clear(panel);
+        let mut below = RemainingArea(panel);
+        self.rule(below.take_top(1), title);
+        self.lines(below.0, lines);
+        below.0
+    }
+
     /// Draws a frame with a title. Returns the area inside.
     pub(crate) fn frame(&mut self, area: Rect, title: &str) -> Rect {
         let (glyphs, style) = (self.glyphs.frame, self.style(ColourRole::Border));
@@ -199,10 +230,8 @@ impl Painter<'_> {
             return;
         }
         let (left, right, top, bottom) = (area.left(), area.right() - 1, area.top(), area.bottom() - 1);
-        for x in left..=right {
-            self.cell(Position::new(x, top), set.horizontal_top, style);
-            self.cell(Position::new(x, bottom), set.horizontal_bottom, style);
-        }
+        self.fill_row(left..=right, top, set.horizontal_top, style);
+        self.fill_row(left..=right, bottom, set.horizontal_bottom, style);
         for y in top..=bottom {
             self.cell(Position::new(left, y), set.vertical_left, style);
             self.cell(Position::new(right, y), set.vertical_right, style);
@@ -221,12 +250,18 @@ pub(crate) fn cells(count: usize) -> u16 {
 
 /// The area inside a frame.
 pub(crate) fn inside(area: Rect) -> Rect {
-    Rect {
-        x: area.x + area.width.min(1),
-        y: area.y + area.height.min(1),
-        width: area.width.saturating_sub(2),
-        height: area.height.saturating_sub(2),
-    }
+    Rect { y: area.y + area.height.min(1), height: area.height.saturating_sub(2), ..narrowed(area) }
+}
+
+/// An area without its first and its last column.
+pub(crate) fn narrowed(area: Rect) -> Rect {
+    Rect { x: area.x + area.width.min(1), width: area.width.saturating_sub(2), ..area }
+}
+
+/// An area of at most this size in the middle of another.
+pub(crate) fn centred(area: Rect, width: u16, height: u16) -> Rect {
+    let (width, height) = (width.min(area.width), height.min(area.height));
+    Rect::new(area.x + (area.width - width) / 2, area.y + (area.height - height) / 2, width, height)
 }
 
 pub(crate) fn spans_width(spans: &[Span<'_>]) -> usize {
@@ -261,16 +296,20 @@ pub(crate) fn clip(text: &str, width: usize, ellipsis: &str) -> String {
     if text.width() <= width {
         return text.into_owned();
     }
-    let mut used = 1;
-    let fits = |c: &char| {
-        used += c.width().unwrap_or(0);
-        used <= width
-    };
-    let mut kept: String = text.chars().take_while(fits).collect();
-    if width > 0 {
-        kept.push_str(ellipsis);
+    if width == 0 {
+        return String::new();
     }
-    kept
+    format!("{}{ellipsis}", &text[..fitting_bytes(&text, width - 1)])
+}
+
+/// The length in bytes of the longest beginning of `text` that has at most `width` columns.
+fn fitting_bytes(text: &str, width: usize) -> usize {
+    let mut used = 0;
+    let is_beyond = |c: char| {
+        used += c.width().unwrap_or(0);
+        used > width
+    };
+    text.find(is_beyond).unwrap_or(text.len())
 }
 
 /// Splits text into at most `rows` lines, the first of `first` columns and the others of `rest`. An ellipsis replaces
@@ -296,15 +335,7 @@ pub(crate) fn wrap_words(text: &str, (first, rest): (u16, u16), rows: usize, ell
 
 /// The byte at which to break `text` so that its first part has at most `width` columns.
 fn break_index(text: &str, width: usize) -> usize {
-    let mut used = 0;
-    let mut end = text.len();
-    for (at, c) in text.char_indices() {
-        used += c.width().unwrap_or(0);
-        if used > width {
-            end = at;
-            break;
-        }
-    }
+    let end = fitting_bytes(text, width);
     if text[end..].starts_with(char::is_whitespace) || end == text.len() {
         return end;
     }

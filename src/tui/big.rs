@@ -22,17 +22,16 @@ use ratatui::{
 
 use crate::{
     base::NodeId,
-    lab::{ReplicaFreshness, Snapshot},
+    lab::Snapshot,
     terminal::{
-        paint::{Painter, RemainingArea, bold, cells},
+        paint::{Painter, RemainingArea, bold, cells, centred, join},
         theme::ColourRole,
     },
 };
 
 use super::{
-    cluster,
+    cluster::{self, CardContext, status_word},
     letters::{PixelSize, draw_large_text},
-    outage_label::OutageLabel,
     panels,
     ui::Ui,
 };
@@ -76,7 +75,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &
             CaptionLayout::fit(paint, rows.0.height.saturating_sub(count.saturating_add(1)), ui, snapshot);
         if caption.is_large() {
             caption.draw(paint, rows.take_top(caption.rows), ui, snapshot);
-            return draw_list(paint, rows, (ui, snapshot));
+            return draw_list(paint, rows, ui, snapshot);
         }
     }
     caption.draw(paint, rows.take_top(caption.rows), ui, snapshot);
@@ -87,21 +86,16 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &
         panels::draw_next_on_rule(paint, rule, RULE_TITLE, ui, snapshot);
     }
     match fit_layout(paint, rows.0, snapshot) {
-        Some(layout) => draw_all(paint, rows, layout, (ui, snapshot)),
-        None => draw_some(paint, rows, (ui, snapshot)),
+        Some(layout) => draw_all(paint, rows, layout, ui, snapshot),
+        None => draw_some(paint, rows, ui, snapshot),
     }
 }
 
-/// Takes the rows for a sentence of the story, or for the advice, above another view than the cluster.
-pub(super) fn draw_caption_above_view(
-    paint: &mut Painter<'_>,
-    rows: &mut RemainingArea,
-    ui: &Ui,
-    snapshot: &Snapshot,
-) {
+/// Draws a sentence of the story, or the advice, above another view than the cluster. Returns the area below it.
+pub(super) fn draw_caption(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> Rect {
     const MIN_VIEW_ROWS: u16 = 14;
-    let caption = CaptionLayout::fit(paint, rows.0.height.saturating_sub(MIN_VIEW_ROWS), ui, snapshot);
-    caption.draw_text(paint, rows, ui, snapshot);
+    let caption = CaptionLayout::fit(paint, area.height.saturating_sub(MIN_VIEW_ROWS), ui, snapshot);
+    caption.draw_text(paint, area, ui, snapshot)
 }
 
 /// The layout with the largest letters in which every replica has room.
@@ -115,8 +109,7 @@ fn fit_layout(paint: &Painter<'_>, area: Rect, snapshot: &Snapshot) -> Option<Bi
         }
         for headline in sizes[index..].iter().copied().map(Some).chain([None]) {
             let fits = |size: PixelSize| {
-                size.width(snapshot.convergence.word())
-                    .is_some_and(|width| width + SUMMARY_WIDTH <= area.width)
+                size.fits(snapshot.convergence.word(), area.width.saturating_sub(SUMMARY_WIDTH))
             };
             if !headline.is_none_or(fits) {
                 continue;
@@ -137,34 +130,21 @@ fn fits_width(paint: &Painter<'_>, size: PixelSize, width: u16, snapshot: &Snaps
     let smaller = size.and_smaller(paint.glyphs).nth(1).unwrap_or(size);
     let state_width = |text: &str| smaller.width(text).unwrap_or(0);
     let room = width.saturating_sub(GUTTER + STATE_GAP + lanes::width(width));
-    (0..snapshot.view.replicas.len()).all(|index| {
-        let state = status_word(snapshot, index).map_or(USUAL_STATE, |(_, word)| word);
+    snapshot.run.simulation().node_ids().all(|node| {
+        let state = status_word(snapshot, node).map_or(USUAL_STATE, |(_, word)| word);
         let state = state_width(state).max(state_width(USUAL_STATE));
         // A value that has no large letters is drawn in small ones.
-        size.width(&value_text(snapshot, index)).unwrap_or(0).saturating_add(state) <= room
+        size.width(&value_text(snapshot, node)).unwrap_or(0).saturating_add(state) <= room
     })
 }
 
 /// The values of the focused key at a replica; empty if it holds nothing.
-fn value_text(snapshot: &Snapshot, index: usize) -> String {
-    if snapshot.hidden_replica() == Some(NodeId::at(index)) {
+fn value_text(snapshot: &Snapshot, node: NodeId) -> String {
+    if snapshot.hidden_replica() == Some(node) {
         return "?".into();
     }
-    let held = &snapshot.view.replicas[index].held[snapshot.focus.index()];
-    let values: Vec<String> = held.versions().iter().map(|version| version.value.to_string()).collect();
-    values.join(" + ")
-}
-
-/// `None` for a fresh replica.
-fn status_word(snapshot: &Snapshot, index: usize) -> Option<(ColourRole, &'static str)> {
-    if let Some(away) = OutageLabel::of_replica(&snapshot.view.replicas[index]) {
-        return Some((away.role, away.large));
-    }
-    match snapshot.freshness(NodeId::at(index)) {
-        ReplicaFreshness::Fresh | ReplicaFreshness::Hidden => None,
-        ReplicaFreshness::Stale(_) => Some((ColourRole::Stale, "STALE")),
-        ReplicaFreshness::InConflict => Some((ColourRole::Diverged, "CONFLICT")),
-    }
+    let held = snapshot.run.simulation().held(node, snapshot.focus);
+    join(held.versions().iter().map(|version| &version.value), " + ")
 }
 
 /// Draws every replica, with the partition between its sides, and the messages.
@@ -172,7 +152,8 @@ fn draw_all(
     paint: &mut Painter<'_>,
     mut rows: RemainingArea,
     layout: BigModeLayout,
-    (ui, snapshot): (&mut Ui, &Snapshot),
+    ui: &mut Ui,
+    snapshot: &Snapshot,
 ) {
     let headline = rows.take_top(layout.headline.map_or(1, PixelSize::rows));
     draw_headline(paint, headline, layout.headline, snapshot);
@@ -190,10 +171,8 @@ fn draw_all(
         }
         for node in side {
             let area = Rect { width, ..rows.take_top(layout.replica.rows()) };
-            draw_replica(paint, area, layout.replica, (node.index(), ui, snapshot));
-            if let Some(card) = ui.frame.cards.get_mut(node.index()) {
-                *card = area;
-            }
+            draw_replica(paint, area, layout.replica, CardContext { ui, snapshot, node: *node });
+            ui.frame.cards[node.index()] = area;
             rows.take_top(layout.gap);
         }
     }
@@ -201,24 +180,25 @@ fn draw_all(
 }
 
 /// A line for each replica, where a large question needs the room.
-fn draw_list(paint: &mut Painter<'_>, mut rows: RemainingArea, (ui, snapshot): (&mut Ui, &Snapshot)) {
+fn draw_list(paint: &mut Painter<'_>, mut rows: RemainingArea, ui: &mut Ui, snapshot: &Snapshot) {
     panels::draw_headline(paint, rows.take_top(1), snapshot);
     for index in 0..snapshot.view.replicas.len() {
         let row = rows.take_top(1);
-        paint.line(row, 0, &cluster::summary_line(paint, (ui, snapshot), NodeId::at(index), row.width));
+        let ctx = CardContext { ui, snapshot, node: NodeId::at(index) };
+        paint.line(row, 0, &cluster::summary_line(paint, ctx, row.width));
         ui.frame.cards[index] = row;
     }
 }
 
 /// Draws the replicas that fit in large letters, the selected one among them, and all of them as usual below.
-fn draw_some(paint: &mut Painter<'_>, mut rows: RemainingArea, (ui, snapshot): (&mut Ui, &Snapshot)) {
+fn draw_some(paint: &mut Painter<'_>, mut rows: RemainingArea, ui: &mut Ui, snapshot: &Snapshot) {
     panels::draw_headline(paint, rows.take_top(1), snapshot);
     let count = snapshot.view.replicas.len();
     let Some(size) = PixelSize::all(paint.glyphs).last().copied() else { return };
     let large = usize::from(rows.0.height / 2 / size.rows()).min(count);
     let first = (ui.selection.replica.index() + 1).saturating_sub(large);
-    for index in first..first + large {
-        draw_replica(paint, rows.take_top(size.rows()), size, (index, ui, snapshot));
+    for node in (first..first + large).map(NodeId::at) {
+        draw_replica(paint, rows.take_top(size.rows()), size, CardContext { ui, snapshot, node });
     }
     let title = if large == 0 {
         "no room to draw large".to_owned()
@@ -240,12 +220,8 @@ fn draw_headline(paint: &mut Painter<'_>, area: Rect, size: Option<PixelSize>, s
     let role = if snapshot.convergence.converged() { ColourRole::Converged } else { ColourRole::Diverged };
     let at = Rect { x: area.x + 1, width: area.width.saturating_sub(1), ..area };
     draw_large_text(paint, at, size, word, bold(paint.style(role)));
-    let right = Rect {
-        x: area.x + width + 4,
-        width: area.width.saturating_sub(width + 4),
-        y: area.y + area.height.saturating_sub(2) / 2,
-        height: area.height.min(2),
-    };
+    let beside = Rect { x: area.x + width + 4, width: area.width.saturating_sub(width + 4), ..area };
+    let right = centred(beside, beside.width, 2);
     paint.lines(right, &panels::headline_lines(paint, right.width, snapshot));
 }
 
@@ -254,23 +230,15 @@ fn draw_partition(paint: &mut Painter<'_>, area: Rect) {
     let bricks = paint.glyphs.mark(ColourRole::Partition).repeat(usize::from(area.width));
     paint.line(area, 0, &Line::styled(bricks, style));
     let word = " PARTITION ";
-    let width = u16::try_from(word.len()).unwrap_or(u16::MAX).min(area.width);
-    let middle = Rect { x: area.x + (area.width - width) / 2, width, ..area };
-    paint.line(middle, 0, &Line::styled(word, style));
+    paint.line(centred(area, cells(word.len()), 1), 0, &Line::styled(word, style));
 }
 
 /// Draws the value and the state in the largest letters that fit. The value has priority.
-fn draw_replica(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    pixel_size: PixelSize,
-    (index, ui, snapshot): (usize, &Ui, &Snapshot),
-) {
+fn draw_replica(paint: &mut Painter<'_>, area: Rect, pixel_size: PixelSize, ctx: CardContext<'_>) {
     let gutter = Rect { width: GUTTER.min(area.width), ..area };
-    let node = NodeId::at(index);
-    paint.lines(gutter, &cluster::summary_lines(paint, (ui, snapshot), node, gutter.width.saturating_sub(1)));
+    paint.lines(gutter, &cluster::summary_lines(paint, ctx, gutter.width.saturating_sub(1)));
     let mut room = Rect { x: gutter.right(), width: area.width - gutter.width, ..area };
-    let (text, state) = (value_text(snapshot, index), status_word(snapshot, index));
+    let (text, state) = (value_text(ctx.snapshot, ctx.node), status_word(ctx.snapshot, ctx.node));
     let sizes = pixel_size.and_smaller(paint.glyphs);
     let value_size = sizes.clone().find(|size| !text.is_empty() && size.fits(&text, room.width));
     // A value in small letters gets half of the room.
@@ -286,7 +254,7 @@ fn draw_replica(
     if let Some(size) = value_size {
         return draw_large_text(paint, room, size, &text, paint.theme.value(&text));
     }
-    let plain = cluster::value_spans(paint, (ui, snapshot), node, room.width.into());
+    let plain = cluster::value_spans(paint, ctx, room.width.into());
     let plain = plain.into_iter().map(|span| Span::styled(span.content, bold(span.style)));
     paint.line(room, area.height / 2, &Line::from(plain.collect::<Vec<_>>()));
 }

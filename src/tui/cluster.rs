@@ -18,13 +18,15 @@ use crate::{
     base::{NodeId, ZoneId},
     check::pluralize,
     lab::Snapshot,
-    terminal::paint::{ColourRole, Painter, Rect, join},
+    terminal::paint::{ColourRole, Painter, Rect, join, narrowed},
 };
 
 use super::ui::{ClusterLayout, Ui};
-pub(super) use card::{answer_text, draw_outline, summary_line, summary_lines, value_spans};
-pub(super) use card_layout::{CardLayout, CardSize};
-use card_layout::{LayoutGeometry, ZoneBox};
+pub(super) use card::{
+    CardContext, answer_text, draw_frame, status_word, summary_line, summary_lines, value_spans,
+};
+pub(super) use card_layout::CardLayout;
+use card_layout::{CardSize, LayoutGeometry, ZoneBox};
 pub(super) use motion::{index_on_path, label as message_label, priority as message_priority};
 
 /// Draws the cluster. Returns its layout.
@@ -37,7 +39,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snap
     if !layout.size.has_frame() && room.height > 2 {
         let row = room.height - 1;
         (layout, fallback) = choose_layout(ui.options.layout, snapshot, Rect { height: row, ..room });
-        let line = summary_line(paint, (ui, snapshot), ui.selection.replica, area.width);
+        let line = summary_line(paint, CardContext::selected(ui, snapshot), area.width);
         paint.line(area, row, &line);
         let [fresh, stale] = [ColourRole::Fresh, ColourRole::Stale].map(|role| paint.glyphs.mark(role));
         let keys = if ui.export.is_none() { "  arrows pick " } else { " " };
@@ -59,7 +61,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snap
         motion::draw(paint, &layout, snapshot);
     }
     for index in 0..layout.cards.len() {
-        card::draw(paint, &layout, NodeId::at(index), (ui, snapshot));
+        card::draw(paint, &layout, CardContext { ui, snapshot, node: NodeId::at(index) });
     }
     layout.note_hidden(paint, snapshot.view.replicas.len());
     layout
@@ -106,7 +108,7 @@ fn draw_background(paint: &mut Painter<'_>, layout: &CardLayout, snapshot: &Snap
 fn draw_zone_frame(paint: &mut Painter<'_>, zone: &ZoneBox, snapshot: &Snapshot) {
     let (frame, style) = (paint.glyphs.frame, paint.style(ColourRole::Border));
     paint.outline(zone.area, &frame, style);
-    let edge = Rect { x: zone.area.x + 1, width: zone.area.width.saturating_sub(2), height: 1, ..zone.area };
+    let edge = narrowed(zone.area);
     let title = format!(" {} ", paint.clip(zone_name(snapshot, zone.zone), usize::from(edge.width / 2)));
     let free = usize::from(edge.width).saturating_sub(title.width() + 1);
     paint.text(edge, 0, title, ColourRole::Title);

@@ -22,7 +22,7 @@ use crate::{
     lab::Snapshot,
     system::IS_WEB_PAGE,
     terminal::{
-        paint::{Painter, RemainingArea, inside},
+        paint::{Painter, RemainingArea, cells, inside},
         theme::ASCII,
     },
 };
@@ -128,15 +128,14 @@ fn draw_big_mode(paint: &mut Painter<'_>, mut rest: RemainingArea, ui: &mut Ui, 
     panels::draw_status_line(paint, Rect { width: foot.width.saturating_sub(hint), ..foot }, ui, snapshot);
     draw_lanes(paint, &mut rest, ui, snapshot);
     if ui.view != View::Cluster {
-        big::draw_caption_above_view(paint, &mut rest, ui, snapshot);
-        draw_narrow(paint, rest.0, ui, snapshot);
-        return;
+        let below = big::draw_caption(paint, rest.0, ui, snapshot);
+        return draw_narrow(paint, below, ui, snapshot);
     }
     if ui.side_panel != SidePanel::Closed {
         let area = rest.0;
         let needed = panels::detail_lines(paint, area.width, ui, snapshot).len();
         let max = (area.height / 2).max(4);
-        let below = rest.take_bottom(u16::try_from(needed).unwrap_or(u16::MAX).clamp(1, max));
+        let below = rest.take_bottom(cells(needed).clamp(1, max));
         panels::draw_details_panel(paint, (rest.take_bottom(1), below), ui, snapshot);
     }
     big::draw(paint, rest.0, ui, snapshot);

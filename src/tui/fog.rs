@@ -20,13 +20,13 @@ use crate::{
     lab::{LastKnownState, Observer, ReportKind, Snapshot},
     sim::NodeStatus,
     terminal::{
-        paint::{Painter, RemainingArea, bold, inside, wrap},
+        paint::{Painter, RemainingArea, bold, inside, join, narrowed},
         theme::ColourRole,
     },
 };
 
 use super::{
-    cluster::{self, CardLayout, CardSize},
+    cluster::{self, CardContext, CardLayout},
     panels,
     ui::{Ui, observer_name},
 };
@@ -51,37 +51,37 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &
         Ok(known) => known,
         Err(why) => {
             let text = format!("there is no fog here: {why}");
-            for (row, line) in (1..).zip(wrap(&text, rest.0.width.saturating_sub(2))) {
-                paint.text(rest.0, row, format!(" {line}"), ColourRole::Text);
-            }
-            return;
+            return paint.paragraph((rest.0, 1), 1, &text, ColourRole::Text);
         }
     };
-    let fog = Fog { known: &known, ui, snapshot };
+    let fog = Fog { observer, known: &known, ui, snapshot };
     let line = match observer {
         Observer::Client(client) => fog.client_headline(paint, client),
         Observer::Replica(node) if snapshot.view.replicas[node.index()].status == NodeStatus::Up => {
             fog.replica_headline(paint)
         }
         Observer::Replica(_) => {
-            Line::from(paint.span(format!(" {name} does not run: it knows nothing"), ColourRole::Text))
+            paint.span_line(format!(" {name} does not run: it knows nothing"), ColourRole::Text)
         }
     };
     paint.line(rest.take_top(1), 0, &line);
     let layout = CardLayout::new(snapshot.view.replicas.len(), rest.0);
     for (index, area) in layout.cards.iter().enumerate() {
         let (node, width) = (NodeId::at(index), usize::from(area.width).saturating_sub(4));
-        let lines = match observer {
-            Observer::Replica(_) => fog.replica_card_lines(paint, node, width),
-            Observer::Client(client) => fog.client_card_lines(paint, node, width, client),
-        };
-        fog.draw_card(paint, *area, layout.size, node, lines);
+        let lines = fog.card_lines(paint, node, width);
+        if layout.size.has_frame() {
+            cluster::draw_frame(paint, *area, CardContext { ui, snapshot, node });
+            paint.lines(narrowed(inside(*area)), &lines);
+        } else {
+            draw_tile(paint, *area, CardContext { ui, snapshot, node }, lines);
+        }
     }
     (ui.frame.columns, ui.frame.cards) = (layout.columns, layout.cards);
 }
 
 /// The knowledge of the observer, by replica, beside the truth.
 struct Fog<'a> {
+    observer: Observer,
     known: &'a [LastKnownState],
     ui: &'a Ui,
     snapshot: &'a Snapshot,
@@ -95,15 +95,14 @@ impl Fog<'_> {
     /// What a replica holds, from how many others it has heard, and which ones it believes down.
     fn replica_headline(&self, paint: &Painter<'_>) -> Line<'static> {
         const MAX_NAMES: usize = 4;
-        let Self { known, ui, snapshot } = *self;
+        let Self { known, ui, snapshot, .. } = *self;
         let node = ui.selection.replica;
         let mut spans = vec![Span::raw(format!(" {}: ", snapshot.replica_name(node)))];
-        spans.extend(cluster::value_spans(paint, (ui, snapshot), node, 24));
+        spans.extend(cluster::value_spans(paint, CardContext::selected(ui, snapshot), 24));
         spans.push(Span::raw(format!("   heard of {} of {} others", self.count_heard(), known.len() - 1)));
         let down = &snapshot.view.replicas[node.index()].believes_down;
         if !down.is_empty() {
-            let names = down.iter().take(MAX_NAMES).map(|node| snapshot.replica_name(*node));
-            let names = names.collect::<Vec<_>>().join(" ");
+            let names = join(down.iter().take(MAX_NAMES).map(|node| snapshot.replica_name(*node)), " ");
             let more = if down.len() > MAX_NAMES { " and others" } else { "" };
             spans.push(paint.span(format!("   believes down: {names}{more}"), ColourRole::Text));
         }
@@ -125,8 +124,7 @@ impl Fog<'_> {
         let session =
             view.and_then(|view| view.required_versions.iter().find(|(key, _)| *key == snapshot.focus));
         if let Some((_, writes)) = session.filter(|(_, writes)| !writes.is_empty()) {
-            let writes: Vec<String> = writes.iter().take(3).map(ToString::to_string).collect();
-            parts.push(format!("its session has {}", writes.join(" ")));
+            parts.push(format!("its session has {}", join(writes.iter().take(3), " ")));
         }
         if operations.forgotten() > 0 {
             parts.push("long ago is forgotten".into());
@@ -134,98 +132,69 @@ impl Fog<'_> {
         headline(paint, vec![Span::raw(parts.join("   "))])
     }
 
-    fn client_card_lines(
-        &self,
-        paint: &Painter<'_>,
-        node: NodeId,
-        width: usize,
-        client: ClientId,
-    ) -> Vec<Line<'static>> {
-        let report = &self.known[node.index()].report;
-        let wrote = report.as_ref().is_some_and(|report| report.kind == ReportKind::Acknowledges);
-        let words = [if wrote { "took it" } else { "read" }, "answered", "no answer from it"];
-        let mut lines = self.last_report_lines(paint, node, width, words);
-        if self.snapshot.view.clients.get(client.index()).is_some_and(|client| client.node == node) {
-            lines.push(Line::from(paint.span("its place", ColourRole::Dim)));
-        }
-        lines
-    }
-
     /// The most important line first: small cards have no room for more.
-    fn replica_card_lines(&self, paint: &Painter<'_>, node: NodeId, width: usize) -> Vec<Line<'static>> {
-        let dim = |text: &str| Line::from(paint.span(text, ColourRole::Dim));
-        let Self { known, ui, snapshot } = *self;
+    fn card_lines(&self, paint: &Painter<'_>, node: NodeId, width: usize) -> Vec<Line<'static>> {
+        let Self { observer, known, ui, snapshot } = *self;
+        let dim = |text: &str| paint.span_line(text, ColourRole::Dim);
+        let (ctx, mut lines) =
+            (CardContext { ui, snapshot, node }, self.last_report_lines(paint, node, width));
+        if let Observer::Client(client) = observer {
+            let is_home = snapshot.view.clients.get(client.index()).is_some_and(|client| client.node == node);
+            lines.extend(is_home.then(|| dim("its place")));
+            return lines;
+        }
         let observer = &snapshot.view.replicas[ui.selection.replica.index()];
         let runs = observer.status == NodeStatus::Up;
-        if node == ui.selection.replica {
+        if ctx.is_selected() {
             return if runs {
-                vec![Line::from(cluster::value_spans(paint, (ui, snapshot), node, width)), dim("itself")]
+                vec![Line::from(cluster::value_spans(paint, ctx, width)), dim("itself")]
             } else {
                 vec![dim("?"), dim("does not run")]
             };
         }
-        let mut lines = self.last_report_lines(paint, node, width, ["said", "heard", "never heard of"]);
-        if !snapshot.view.replicas[node.index()].owns[snapshot.focus.index()] {
+        if !ctx.owns_key() {
             let report = if known[node.index()].report.is_some() { 2 } else { 1 };
             lines.splice(..report, [dim("holds no copy")]);
         }
         if runs && observer.believes_down.contains(&node) {
-            lines.push(Line::from(paint.span("believed down", ColourRole::Text)));
+            lines.push(paint.span_line("believed down", ColourRole::Text));
         }
         lines
     }
 
-    /// What a replica said last and how long ago, and a later message if there was one. The words are for a report, a message and
-    /// neither.
-    fn last_report_lines(
-        &self,
-        paint: &Painter<'_>,
-        node: NodeId,
-        width: usize,
-        [says, hears, never]: [&str; 3],
-    ) -> Vec<Line<'static>> {
-        let dim = |text: String| Line::from(paint.span(text, ColourRole::Dim));
-        let ago = |what: &str, at| dim(format!("{what} {} ago", self.snapshot.view.position.at.since(at)));
+    /// What a replica said last and how long ago, and a later message if there was one.
+    fn last_report_lines(&self, paint: &Painter<'_>, node: NodeId, width: usize) -> Vec<Line<'static>> {
         let LastKnownState { last_message_at, report } = &self.known[node.index()];
+        let wrote = report.as_ref().is_some_and(|report| report.kind == ReportKind::Acknowledges);
+        let (says, hears, never) = match self.observer {
+            Observer::Replica(_) => ("said", "heard", "never heard of"),
+            Observer::Client(_) => (if wrote { "took it" } else { "read" }, "answered", "no answer from it"),
+        };
+        let dim = |text: &str| paint.span_line(text, ColourRole::Dim);
+        let ago = |what: &str, at| dim(&format!("{what} {} ago", self.snapshot.view.position.at.since(at)));
         let mut lines = match report {
             Some(report) => vec![Line::from(value_spans(paint, &report.held, width)), ago(says, report.at)],
-            None => vec![dim("?".into())],
+            None => vec![dim("?")],
         };
         match *last_message_at {
-            None => lines.push(dim(never.into())),
+            None => lines.push(dim(never)),
             Some(at) if report.as_ref().is_none_or(|report| report.at < at) => lines.push(ago(hears, at)),
             Some(_) => {}
         }
         lines
     }
+}
 
-    fn draw_card(
-        &self,
-        paint: &mut Painter<'_>,
-        area: Rect,
-        size: CardSize,
-        node: NodeId,
-        lines: Vec<Line<'static>>,
-    ) {
-        let (index, is_selected) = (node.index(), self.ui.selection.replica == node);
-        if matches!(size, CardSize::Tile | CardSize::Cell) {
-            let role = if is_selected { ColourRole::Selected } else { ColourRole::Dim };
-            let number = format!("{:>2}", index + 1);
-            let mut spans = Vec::new();
-            if usize::from(area.width) > (index + 1).to_string().len() + 2 {
-                spans.extend([paint.span(number, role), Span::raw(" ")]);
-            }
-            spans.extend(lines.into_iter().next().into_iter().flatten());
-            return paint.line(area, 0, &Line::from(spans));
-        }
-        cluster::draw_outline(paint, area, self.ui, node);
-        let number = if index < 9 { format!("{} ", index + 1) } else { String::new() };
-        let name = format!("{number}{}", self.snapshot.replica_name(node));
-        let name = format!(" {} ", paint.clip(&name, usize::from(area.width).saturating_sub(4)));
-        let within = |area: Rect| Rect { x: area.x + 1, width: area.width.saturating_sub(2), ..area };
-        paint.line(within(area), 0, &Line::styled(name, bold(paint.style(ColourRole::Title))));
-        paint.lines(within(inside(area)), &lines);
+/// A card without a frame: the number, if there is room, and the first line.
+fn draw_tile(paint: &mut Painter<'_>, area: Rect, ctx: CardContext<'_>, lines: Vec<Line<'static>>) {
+    let role = if ctx.is_selected() { ColourRole::Selected } else { ColourRole::Dim };
+    let number = (ctx.node.index() + 1).to_string();
+    let mut spans = Vec::new();
+    if usize::from(area.width) > number.len() + 2 {
+        spans.extend([paint.span(format!("{number:>2}"), role), Span::raw(" ")]);
     }
+    spans.extend(lines.into_iter().take(1).flatten());
+    paint.line(area, 0, &Line::from(spans));
 }
 
 fn headline(paint: &Painter<'_>, rest: Vec<Span<'static>>) -> Line<'static> {

@@ -13,7 +13,6 @@ use std::cmp::Reverse;
 use ratatui::{
     layout::{Position, Rect},
     style::{Modifier, Style},
-    text::Line,
 };
 use unicode_width::UnicodeWidthStr;
 
@@ -77,13 +76,9 @@ fn symbols<'a>(ui: &'a Ui, snapshot: &'a Snapshot) -> impl Iterator<Item = (SimT
 pub(super) fn draw(paint: &mut Painter<'_>, row: Rect, ui: &Ui, snapshot: &Snapshot) -> Option<TimeScale> {
     let scale = TimeScale::new(row, snapshot.end.at)?;
     paint.text(row, 0, " 0", ColourRole::Dim);
-    let end = paint.span(format!("{} ", SimDuration(scale.end)), ColourRole::Dim);
-    paint.line_right(row, 0, &Line::from(end));
-    let at = |column| Position::new(column, row.y);
+    paint.line_right(row, 0, &paint.span_line(format!("{} ", SimDuration(scale.end)), ColourRole::Dim));
     let (track, border) = (paint.glyphs.line.0, paint.style(ColourRole::Border));
-    for column in scale.area.x..=scale.column(snapshot.end.at) {
-        paint.cell(at(column), track, border);
-    }
+    paint.fill_row(scale.area.x..=scale.column(snapshot.end.at), row.y, track, border);
     let mut shown: Vec<Option<TimelineSymbol<'_>>> = vec![None; usize::from(scale.area.width)];
     for (time, symbol) in symbols(ui, snapshot) {
         let column = &mut shown[usize::from(scale.column(time) - scale.area.x)];
@@ -98,7 +93,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, row: Rect, ui: &Ui, snapshot: &Snaps
             None if column == playhead => (paint.glyphs.bars[0][3].into(), paint.style(ColourRole::Selected)),
             None => continue,
         };
-        paint.cell(at(column), &glyph, style);
+        paint.cell(Position::new(column, row.y), &glyph, style);
     }
     Some(scale)
 }

@@ -14,7 +14,7 @@ use ratatui::layout::Position;
 use crate::{
     base::SimTime,
     lab::{ConditionLane, LaneValue, Snapshot, diagnosis::LuckCurve},
-    terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, cells, wrap},
+    terminal::paint::{ColourRole, Painter, Rect, RemainingArea, cells, wrap},
 };
 
 use super::{
@@ -45,9 +45,8 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, snapsh
         let (whole, part) = (paint.glyphs.block, paint.glyphs.levels[3]);
         let legend =
             format!("  {whole} true  {part} for part of the time  {} for another", main_key(Action::Track));
-        let line =
-            vec![paint.span(lane.label.to_string(), ColourRole::Text), paint.span(legend, ColourRole::Dim)];
-        paint.line(indented(rows.take_top(1)), 0, &Line::from(line));
+        let line = paint.mixed_line(&[(&lane.label, ColourRole::Text), (&legend, ColourRole::Dim)]);
+        paint.line(indented(rows.take_top(1)), 0, &line);
     }
     if let Some(curve) = &snapshot.luck_curve {
         draw_curve(paint, rows.take_top(curve_height(screen)), scale, curve);
@@ -69,13 +68,10 @@ fn caption(curve: &LuckCurve, screen: Rect) -> Vec<(String, ColourRole)> {
     }
     let with_key = format!("{heading} ({} hides)", main_key(Action::LuckCurve));
     let heading = if cells(with_key.len()) + INDENT <= screen.width { with_key } else { heading };
-    let rows = |text: &str, role| {
-        wrap(text, screen.width.saturating_sub(INDENT))
-            .into_iter()
-            .map(move |row| (row, role))
-            .collect::<Vec<_>>()
+    let rows = |(text, role): (String, _)| {
+        wrap(&text, screen.width.saturating_sub(INDENT)).into_iter().map(move |row| (row, role))
     };
-    [rows(&heading, ColourRole::Dim), rows(&finding, ColourRole::Text)].concat()
+    [(heading, ColourRole::Dim), (finding, ColourRole::Text)].into_iter().flat_map(rows).collect()
 }
 
 /// Dots stand for the time that the tracker has not reached yet.

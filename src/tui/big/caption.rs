@@ -5,7 +5,7 @@ use crate::{
     check::run_history::{RunOperation, Standing},
     lab::{LessonPrompt, Snapshot},
     scenario::ScriptStep,
-    terminal::paint::{ColourRole, Painter, Rect, RemainingArea, bold, cells},
+    terminal::paint::{ColourRole, Painter, Rect, RemainingArea, bold, cells, narrowed},
     tui::{
         cluster, coach,
         letters::{PixelSize, draw_large_text},
@@ -63,7 +63,7 @@ impl CaptionLayout {
             _ => Vec::new(),
         };
         let text = narration.and_then(|narration| {
-            let fit = |size| LargeText::fit(size, &narration.text, &choices, (text_columns(screen), room));
+            let fit = |size| LargeText::fit(size, &narration.text, &choices, (narrowed(screen).width, room));
             let fitting = || size.and_smaller(paint.glyphs).filter_map(fit);
             fitting().find(|text| text.choices.is_empty() == choices.is_empty()).or_else(|| fitting().next())
         });
@@ -75,34 +75,30 @@ impl CaptionLayout {
         self.text.is_some()
     }
 
-    /// Takes only the rows that the present text needs.
+    /// Takes only the rows that the present text needs. Returns the area below them.
     pub(super) fn draw_text(
         &self,
         paint: &mut Painter<'_>,
-        rows: &mut RemainingArea,
+        area: Rect,
         ui: &Ui,
         snapshot: &Snapshot,
-    ) {
+    ) -> Rect {
+        let mut rows = RemainingArea(area);
         if let Some(text) = &self.text {
             draw_text(paint, rows.take_top(text.rows()), text, (ui, snapshot));
         } else {
             let small = rows.take_top(panels::advice_rows(paint.buffer.area, ui, snapshot));
             panels::draw_advice(paint, small, ui, snapshot);
         }
+        rows.0
     }
 
     pub(super) fn draw(&self, paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
-        let mut rows = RemainingArea(area);
-        self.draw_text(paint, &mut rows, ui, snapshot);
+        let mut rows = RemainingArea(self.draw_text(paint, area, ui, snapshot));
         if let Some(operation) = last_operation(snapshot).filter(|_| !snapshot.has_question()) {
             draw_answer(paint, rows.take_bottom(answer_size(paint).line_rows()), operation, snapshot);
         }
     }
-}
-
-/// With a margin on each side.
-fn text_columns(area: Rect) -> u16 {
-    area.width.saturating_sub(2)
 }
 
 /// The largest letters in which every sentence of the story leaves most of the screen to the replicas, and the rows of the
@@ -112,7 +108,7 @@ fn story_size(paint: &Painter<'_>, snapshot: &Snapshot) -> (PixelSize, u16) {
     let longest = |size: PixelSize| {
         let texts = snapshot.scenario.script.iter().filter_map(ScriptStep::prompt);
         let text = texts.max_by_key(|text| text.len());
-        let lines = text.and_then(|text| size.wrap(text.split_whitespace(), " ", text_columns(screen)));
+        let lines = text.and_then(|text| size.wrap(text.split_whitespace(), " ", narrowed(screen).width));
         lines.map(|lines| cells(lines.len()).saturating_mul(size.line_rows()))
     };
     let size = largest_size(paint, |size| longest(size).is_some_and(|rows| rows <= screen.height / 2));
@@ -131,17 +127,12 @@ fn largest_size(paint: &Painter<'_>, fits: impl Fn(PixelSize) -> bool) -> PixelS
 
 /// Draws the lines, and in small letters the key that goes on, if the last line leaves room.
 fn draw_text(paint: &mut Painter<'_>, area: Rect, text: &LargeText, (ui, snapshot): (&Ui, &Snapshot)) {
-    let mut rows = RemainingArea(Rect { x: area.x + 1, width: text_columns(area), ..area });
+    let mut rows = RemainingArea(narrowed(area));
     let lines = text.lines.iter().map(|line| (line, ColourRole::Advice));
     let mut free = 0;
     for (line, role) in lines.chain(text.choices.iter().map(|line| (line, ColourRole::HintKey))) {
-        draw_large_text(
-            paint,
-            rows.take_top(text.size.line_rows()),
-            text.size,
-            line,
-            bold(paint.style(role)),
-        );
+        let row = rows.take_top(text.size.line_rows());
+        draw_large_text(paint, row, text.size, line, bold(paint.style(role)));
         free = rows.0.width.saturating_sub(text.size.width(line).unwrap_or(0));
     }
     let forms = coach::narration(ui, snapshot).into_iter().flat_map(|it| [it.progress, it.short]);
@@ -168,7 +159,7 @@ fn draw_answer(paint: &mut Painter<'_>, area: Rect, operation: &RunOperation, sn
         Standing::Refused | Standing::Unknown => ColourRole::Error,
         Standing::Waiting | Standing::Fresh | Standing::Acknowledged => ColourRole::Text,
     };
-    let area = Rect { x: area.x + 1, width: text_columns(area), ..area };
+    let area = narrowed(area);
     let fits = |size: &PixelSize| size.rows() <= area.height && size.fits(&text, area.width);
     match answer_size(paint).and_smaller(paint.glyphs).find(fits) {
         Some(size) => draw_large_text(paint, area, size, &text, bold(paint.style(role))),

@@ -38,12 +38,8 @@ impl MessageLanes<'_> {
             if let Some(place) =
                 places.find(|place| parcels.iter().all(|(other, _)| !other.intersects(*place)))
             {
-                self.draw_trail(
-                    paint,
-                    place.x + place.width / 2,
-                    rows,
-                    Some(message.to).filter(|_| !is_stopped),
-                );
+                let receiver = (!is_stopped).then_some(message.to);
+                self.draw_trail(paint, place.x + place.width / 2, rows, receiver);
                 parcels.push((place, message));
             }
         }

@@ -17,28 +17,19 @@ mod text;
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    base::NodeId,
-    lab::{ReplicaFreshness, Snapshot},
-    terminal::paint::{ColourRole, Line, Painter, Rect, Span, inside, spans_width},
-    tui::{outage_label::OutageLabel, ui::Ui},
-};
+use crate::terminal::paint::{ColourRole, Line, Painter, Rect, Span, inside, narrowed, spans_width};
 
 use super::card_layout::{CardLayout, CardSize, LayoutGeometry};
 pub(crate) use badges::answer_text;
 use badges::{badges, clients_line, describe_last_answer, fit_badges, min_width, tile_badges};
-use context::CardContext;
-use text::{Verbosity, fit_state, member_line, state, traffic, unconfirmed, upstream_line, value, vector};
-pub(crate) use text::{summary_line, summary_lines};
+use text::{Verbosity, describe_upstream, fit_state, member_line, state, traffic, unconfirmed, vector};
 
-/// Draws the replica `node` into its place in the layout.
-pub(super) fn draw(
-    paint: &mut Painter<'_>,
-    layout: &CardLayout,
-    node: NodeId,
-    (ui, snapshot): (&Ui, &Snapshot),
-) {
-    let (area, ctx) = (layout.cards[node.index()], CardContext { ui, snapshot, node });
+pub(crate) use context::CardContext;
+pub(crate) use text::{status_word, summary_line, summary_lines, value_spans};
+
+/// Draws a replica into its place in the layout.
+pub(super) fn draw(paint: &mut Painter<'_>, layout: &CardLayout, ctx: CardContext<'_>) {
+    let area = layout.cards[ctx.node.index()];
     match layout.size {
         CardSize::Large | CardSize::Medium | CardSize::Small => draw_framed(paint, area, layout.size, ctx),
         CardSize::Tile => draw_tile(paint, area, &layout.geometry, ctx),
@@ -46,66 +37,55 @@ pub(super) fn draw(
     }
 }
 
-/// The focused key's value on a replica, in `width` columns.
-pub(crate) fn value_spans(
-    paint: &Painter<'_>,
-    (ui, snapshot): (&Ui, &Snapshot),
-    node: NodeId,
-    width: usize,
-) -> Vec<Span<'static>> {
-    value(paint, CardContext { ui, snapshot, node }, width)
-}
-
-/// The frame of a card. That of the selected replica stands out.
-pub(crate) fn draw_outline(paint: &mut Painter<'_>, area: Rect, ui: &Ui, node: NodeId) {
-    let (frame, role) = if ui.selection.replica == node {
+/// The frame of a card with its name. That of the selected replica stands out. Returns the columns of the name.
+pub(crate) fn draw_frame(paint: &mut Painter<'_>, area: Rect, ctx: CardContext<'_>) -> usize {
+    let (frame, role) = if ctx.is_selected() {
         (paint.glyphs.selected_frame, ColourRole::Title)
     } else {
         (paint.glyphs.frame, ColourRole::Border)
     };
     paint.outline(area, &frame, paint.style(role));
+    let name = format!(" {} ", paint.clip(&ctx.numbered_name(), usize::from(area.width).saturating_sub(4)));
+    paint.text(narrowed(area), 0, &name, ColourRole::Title);
+    name.width()
 }
 
 fn draw_framed(paint: &mut Painter<'_>, area: Rect, size: CardSize, ctx: CardContext<'_>) {
     paint.clear(area);
-    draw_outline(paint, area, ctx.ui, ctx.node);
-    let edge = Rect { x: area.x + 1, width: area.width.saturating_sub(2), ..area };
-    draw_top_edge(paint, edge, size, ctx);
+    let edge = narrowed(area);
+    let free = usize::from(edge.width).saturating_sub(draw_frame(paint, area, ctx));
+    if let Some(text) = top_edge_text(paint, size, free, ctx) {
+        paint.line_right(edge, 0, &paint.span_line(format!(" {text} "), ColourRole::Dim));
+    }
     let bottom = Rect { y: area.bottom().saturating_sub(1), height: 1, ..edge };
     if size == CardSize::Small {
         draw_small_bottom_edge(paint, bottom, ctx);
     } else {
         draw_bottom_edge(paint, bottom, size, ctx);
     }
-    let area = inside(area);
-    let area = Rect { x: area.x + 1, width: area.width.saturating_sub(2), ..area };
+    let area = narrowed(inside(area));
     let mut first = area;
     if size != CardSize::Small {
         first.width = paint.line_right(area, 0, &paint.span_line(text::version(ctx), ColourRole::Dim));
         first.width -= u16::from(first.width < area.width);
     }
-    let held = value(paint, ctx, first.width.into());
+    let held = value_spans(paint, ctx, first.width.into());
     paint.line(first, 0, &Line::from(held));
     for (row, line) in (1..).zip(body_lines(paint, size, area.width.into(), ctx)) {
         paint.line(area, row, &line);
     }
 }
 
-/// The name, and the zone or the version. A medium card without a zone has the monitored lag of a SQL standby there.
-fn draw_top_edge(paint: &mut Painter<'_>, edge: Rect, size: CardSize, ctx: CardContext<'_>) {
-    let name = paint.clip(&ctx.numbered_name(), usize::from(edge.width).saturating_sub(2));
-    let name = paint.span_line(format!(" {name} "), ColourRole::Title);
-    paint.line(edge, 0, &name);
+/// The zone or the version, in the `free` columns beside the name. A medium card without a zone has the monitored lag of a
+/// SQL standby there.
+fn top_edge_text(paint: &Painter<'_>, size: CardSize, free: usize, ctx: CardContext<'_>) -> Option<String> {
     let right = match size {
         CardSize::Small => text::version(ctx),
         _ => ctx.replica().zone.as_deref().unwrap_or_default().to_owned(),
     };
-    let free = usize::from(edge.width).saturating_sub(name.width());
     let right = (free >= 5 && !right.is_empty()).then(|| paint.clip(&right, free - 3));
     let sql = ctx.sql().filter(|_| size == CardSize::Medium);
-    if let Some(right) = right.or_else(|| text::first_fitting(sql?.lag_forms(), free.saturating_sub(2))) {
-        paint.line_right(edge, 0, &paint.span_line(format!(" {right} "), ColourRole::Dim));
-    }
+    right.or_else(|| text::first_fitting(sql?.lag_forms(), free.saturating_sub(2)))
 }
 
 /// State and badges.
@@ -156,7 +136,8 @@ fn body_lines(paint: &Painter<'_>, size: CardSize, width: usize, ctx: CardContex
         doubt.or_else(|| member_line(paint, ctx, width)).unwrap_or_else(|| vector(paint, ctx, width));
     let mut lines = vec![Line::from(fit_state(paint, ctx, width)), member];
     if size == CardSize::Large {
-        let clock = text::clock(paint, ctx).or_else(|| upstream_line(paint, ctx, width));
+        let upstream = || Some(paint.span_line(describe_upstream(paint, ctx, width)?, ColourRole::Dim));
+        let clock = text::clock(paint, ctx).or_else(upstream);
         lines.extend([clock.unwrap_or_default(), traffic(paint, ctx, width)]);
     }
     lines
@@ -175,7 +156,7 @@ fn draw_tile(paint: &mut Painter<'_>, area: Rect, geometry: &LayoutGeometry, ctx
     if ctx.snapshot.view.sides.len() > 1 {
         spans.push(text::partition(paint, ctx));
     }
-    spans.extend(value(paint, ctx, width.saturating_sub(spans_width(&spans))));
+    spans.extend(value_spans(paint, ctx, width.saturating_sub(spans_width(&spans))));
     let badges = fit_badges(&tile_badges(ctx), width.saturating_sub(spans_width(&spans) + 1));
     if !badges.is_empty() {
         spans.push(paint.span(format!(" {badges}"), ColourRole::Advice));
@@ -185,13 +166,11 @@ fn draw_tile(paint: &mut Painter<'_>, area: Rect, geometry: &LayoutGeometry, ctx
 
 /// A glyph for status and freshness.
 fn state_mark(paint: &Painter<'_>, ctx: CardContext<'_>) -> Span<'static> {
-    paint.mark(match (OutageLabel::of_replica(ctx.replica()), ctx.freshness()) {
-        (Some(away), _) => away.role,
-        (None, ReplicaFreshness::Hidden) => return Span::raw(" "),
-        (None, ReplicaFreshness::Fresh) => ColourRole::Fresh,
-        (None, ReplicaFreshness::Stale(_)) => ColourRole::Stale,
-        (None, ReplicaFreshness::InConflict) => ColourRole::Diverged,
-    })
+    match status_word(ctx.snapshot, ctx.node) {
+        Some((role, _)) => paint.mark(role),
+        None if ctx.snapshot.has_question() => Span::raw(" "),
+        None => paint.mark(ColourRole::Fresh),
+    }
 }
 
 fn draw_cell(paint: &mut Painter<'_>, area: Rect, ctx: CardContext<'_>) {
@@ -202,10 +181,8 @@ fn draw_cell(paint: &mut Painter<'_>, area: Rect, ctx: CardContext<'_>) {
     };
     let shape = Span::styled(shape, if ctx.is_selected() { paint.style(role) } else { style });
     let mark = state_mark(paint, ctx);
-    let is_well = OutageLabel::of_replica(ctx.replica()).is_none()
-        && matches!(ctx.freshness(), ReplicaFreshness::Fresh | ReplicaFreshness::Hidden);
     let spans = match area.width {
-        0 | 1 if !is_well => vec![mark],
+        0 | 1 if status_word(ctx.snapshot, ctx.node).is_some() => vec![mark],
         0 | 1 => vec![shape],
         2 | 3 => vec![shape, mark],
         width => {

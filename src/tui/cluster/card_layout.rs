@@ -84,7 +84,7 @@ const MIN_VISIBLE_GAP: u16 = 5;
 
 impl CardSize {
     /// Framed cards have streets between them for messages.
-    pub(super) fn has_frame(self) -> bool {
+    pub(crate) fn has_frame(self) -> bool {
         matches!(self, Self::Large | Self::Medium | Self::Small)
     }
 }

@@ -17,7 +17,7 @@ use crate::{
     scenario::file::TurnKind,
     sentences::values_text,
     sim::{BlockedBy, ClusterView, MessageView},
-    terminal::paint::{ColourRole, Line, Painter, Position, Rect, RemainingArea, Span, cells, join},
+    terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, Span, cells, join, narrowed},
 };
 
 const MAX_CARD_WIDTH: u16 = 34;
@@ -46,7 +46,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, timeline: &Timeline) {
     let width = pitch.saturating_sub(u16::from(pitch > 20) * 2).min(MAX_CARD_WIDTH);
     let card = |node: NodeId| Rect { x: top.x + pitch * node.0 + (pitch - width) / 2, width, ..top };
     for node in timeline.simulation().node_ids() {
-        draw_card(paint, card(node), node, (&view, timeline));
+        draw_card(paint, card(node), node, &view);
     }
     let messages = shown_messages(timeline);
     let lanes = usize::from(rows.0.height);
@@ -60,7 +60,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, timeline: &Timeline) {
     }
 }
 
-fn draw_card(paint: &mut Painter<'_>, area: Rect, node: NodeId, (view, timeline): (&ClusterView, &Timeline)) {
+fn draw_card(paint: &mut Painter<'_>, area: Rect, node: NodeId, view: &ClusterView) {
     let replica = &view.replicas[node.index()];
     let inner = paint.frame(area, &replica.name);
     let inner = Rect { x: inner.x + 1, width: inner.width.saturating_sub(1), ..inner };
@@ -81,28 +81,24 @@ fn draw_card(paint: &mut Painter<'_>, area: Rect, node: NodeId, (view, timeline)
             value.into_iter().next_back().into_iter().chain([Span::raw(" "), label]).collect()
         });
     }
-    lines.push(Line::from(state_spans(paint, node, (view, timeline))));
+    lines.push(Line::from(state_spans(paint, node, view)));
     paint.lines(inner, &lines);
     let clients = view.active_clients().filter(|(_, client)| client.node == node);
     let names = join(clients.map(|(_, client)| &client.name), ", ");
     if !names.is_empty() && area.height > 1 {
-        let edge = Rect { x: area.x + 1, width: area.width.saturating_sub(2), ..area };
+        let edge = narrowed(area);
         let lead = if names.width() + 10 < usize::from(edge.width) { " used by" } else { "" };
-        let spans =
-            vec![paint.span(lead, ColourRole::Dim), paint.span(format!(" {names} "), ColourRole::Title)];
-        paint.line_right(edge, area.height - 1, &Line::from(spans));
+        let line = paint.mixed_line(&[(lead, ColourRole::Dim), (&format!(" {names} "), ColourRole::Title)]);
+        paint.line_right(edge, area.height - 1, &line);
     }
 }
 
 /// The faults of a replica, then its role.
-fn state_spans(
-    paint: &Painter<'_>,
-    node: NodeId,
-    (view, timeline): (&ClusterView, &Timeline),
-) -> Vec<Span<'static>> {
-    let (replica, partitions) = (&view.replicas[node.index()], timeline.simulation().partitions());
-    let others = || timeline.simulation().node_ids().filter(|other| *other != node);
-    let unreached: Vec<NodeId> = others().filter(|other| partitions.blocks(node, *other)).collect();
+fn state_spans(paint: &Painter<'_>, node: NodeId, view: &ClusterView) -> Vec<Span<'static>> {
+    let replica = &view.replicas[node.index()];
+    let others = || (0..view.replicas.len()).map(NodeId::at).filter(|other| *other != node);
+    let is_blocked = |other: &NodeId| view.partitions.iter().any(|it| it.shape.blocks(node, *other));
+    let unreached: Vec<NodeId> = others().filter(is_blocked).collect();
     let cut = match unreached.len() {
         0 => None,
         all if all == others().count() => Some("CUT OFF".to_owned()),
@@ -111,20 +107,15 @@ fn state_spans(
         }
     };
     let status = if replica.status == NodeStatus::Crashed { ColourRole::Crashed } else { ColourRole::Halted };
+    let leader = replica.role_label.as_ref().filter(|role| role.is_leader);
     let parts = [
         ((replica.status != NodeStatus::Up).then(|| replica.status.labels().1.to_owned()), status),
         ((replica.skew != 0).then(|| format!("clock {}", describe_skew(replica.skew))), ColourRole::Advice),
-        (
-            replica.role_label.as_ref().filter(|role| role.is_leader).map(|role| role.name.to_string()),
-            ColourRole::Title,
-        ),
+        (leader.map(|role| role.name.to_string()), ColourRole::Title),
         (cut, ColourRole::Partition),
     ];
-    parts
-        .into_iter()
-        .filter_map(|(text, role)| Some([paint.span(text?, role), Span::raw(" ")]))
-        .flatten()
-        .collect()
+    let parts = parts.into_iter().filter_map(|(text, role)| Some(paint.span(text?, role)));
+    parts.flat_map(|span| [span, Span::raw(" ")]).collect()
 }
 
 /// A dotted line between the columns of sender and receiver, with the message as far along as it has come.
@@ -135,19 +126,14 @@ fn draw_message(
     timeline: &Timeline,
 ) {
     let (left, right) = (from.min(to), from.max(to));
-    let dotted = paint.style(ColourRole::Border);
-    (left..=right).for_each(|x| paint.cell(Position::new(x, lane.y), paint.glyphs.dot, dotted));
+    paint.fill_row(left..=right, lane.y, paint.glyphs.dot, paint.style(ColourRole::Border));
     let (name, value) = message_cargo(message.kind, message.carries, timeline);
     let mut spans = vec![paint.span(format!(" {name} "), ColourRole::Message)];
     spans.extend(value.into_iter().flat_map(|value| [paint.short_value(&value, 16), Span::raw(" ")]));
     // A message that passes another card says whom it is for.
     if message.from.0.abs_diff(message.to.0) > 1 {
-        spans.push(
-            paint.span(
-                format!("for {} ", timeline.simulation().names().node(message.to)),
-                ColourRole::Message,
-            ),
-        );
+        let receiver = &timeline.simulation().scenario().replicas[message.to.index()].name;
+        spans.push(paint.span(format!("for {receiver} "), ColourRole::Message));
     }
     let fate = match message.blocked_by {
         None => None,

@@ -4,7 +4,7 @@ use ratatui::buffer::Buffer;
 
 use super::{
     board,
-    lines::shortcut_word,
+    lines::shortcut_names,
     state::{GameScreen, SCROLL_LINES},
 };
 use crate::{
@@ -14,7 +14,9 @@ use crate::{
         game::{GameChoice, GamePage, GameRun, LogKind, LogLine, TextTone, run_log},
     },
     terminal::{
-        paint::{ColourRole, Line, Painter, Rect, RemainingArea, Span, cells, join, wrap, wrap_words},
+        paint::{
+            ColourRole, Line, Painter, Rect, RemainingArea, Span, cells, centred, join, wrap, wrap_words,
+        },
         theme::{ASCII, Glyphs, ShapeAssignment, Theme},
     },
     tui::{draw::replace_with_ascii, qr_code::fit_qr_code, ui::preset_values},
@@ -31,9 +33,7 @@ const MIN_CHOICE_ROWS: u16 = 3;
 
 pub(super) fn draw(screen: &mut GameScreen, (theme, glyphs): (&Theme, &'static Glyphs), buffer: &mut Buffer) {
     let whole = buffer.area;
-    let (width, height) = (whole.width.min(MAX_SIZE.0), whole.height.min(MAX_SIZE.1));
-    let area =
-        Rect::new(whole.x + (whole.width - width) / 2, whole.y + (whole.height - height) / 2, width, height);
+    let area = centred(whole, MAX_SIZE.0, MAX_SIZE.1);
     let page = screen.session.page();
     let mut shapes = ShapeAssignment::default();
     shapes.assign(page.run.into_iter().flat_map(|run| preset_values(run.timeline.simulation().scenario())));
@@ -219,16 +219,11 @@ fn draw_choices(
 fn draw_keys(paint: &mut Painter<'_>, area: Rect, screen: &GameScreen, page: &GamePage<'_>) {
     let [_, _, up, down] = paint.glyphs.arrows;
     let arrows = format!("{up}{down}");
-    let shortcut = |choice: &GameChoice| match choice {
-        GameChoice::Undo => ("u", shortcut_word(*choice)),
-        GameChoice::Hint => ("h", shortcut_word(*choice)),
-        _ => ("Esc", shortcut_word(*choice)),
-    };
     let mut keys = vec![("Enter", "skip")];
     if screen.replay.is_none() {
         keys =
             if area.width < 60 { vec![("Enter", "")] } else { vec![(&arrows, "select"), ("Enter", "do it")] };
-        keys.extend(page.shortcuts.iter().map(shortcut));
+        keys.extend(page.shortcuts.iter().map(|choice| shortcut_names(*choice)));
         keys.extend(screen.class.as_ref().map(|_| ("j", "join")));
     }
     keys.push(("q", "quit"));

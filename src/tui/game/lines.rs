@@ -7,14 +7,15 @@ use crate::{
     lab::game::{GameChoice, GamePage, GameRun, GameSession, run_log},
     sentences::values_text,
     sim::ReplicaView,
+    terminal::paint::join,
 };
 
-/// The word for a choice that has no number.
-pub(super) fn shortcut_word(choice: GameChoice) -> &'static str {
+/// The key and the word for a choice that has no number.
+pub(super) fn shortcut_names(choice: GameChoice) -> (&'static str, &'static str) {
     match choice {
-        GameChoice::Undo => "undo",
-        GameChoice::Hint => "hint",
-        _ => "levels",
+        GameChoice::Undo => ("u", "undo"),
+        GameChoice::Hint => ("h", "hint"),
+        _ => ("Esc", "levels"),
     }
 }
 
@@ -31,7 +32,7 @@ pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
     lines.push(page.question.clone());
     lines.extend((1..).zip(&page.choices).map(|(number, (text, _)): (usize, _)| format!("{number}: {text}")));
     let words: Vec<&str> =
-        page.shortcuts.iter().map(|choice| shortcut_word(*choice)).chain(["quit"]).collect();
+        page.shortcuts.iter().map(|choice| shortcut_names(*choice).1).chain(["quit"]).collect();
     lines.push(format!("Type a number, or: {}.\n\n", words.join(", ")));
     lines.join("\n")
 }
@@ -41,17 +42,9 @@ fn replica_lines(run: &GameRun) -> Vec<String> {
     let line = |replica: &ReplicaView| {
         let held =
             view.keys.iter().zip(&replica.held).map(|(key, held)| format!("{key}={}", values_text(held)));
-        let role = replica
-            .role_label
-            .as_ref()
-            .filter(|role| role.is_leader)
-            .map_or_else(String::new, |role| format!(", {}", role.name));
-        format!(
-            "{} ({}{role}) has {}.",
-            replica.name,
-            replica.status.labels().0,
-            held.collect::<Vec<_>>().join(", ")
-        )
+        let leader = replica.role_label.as_ref().filter(|role| role.is_leader);
+        let role = leader.map_or_else(String::new, |role| format!(", {}", role.name));
+        format!("{} ({}{role}) has {}.", replica.name, replica.status.labels().0, join(held, ", "))
     };
     view.replicas.iter().map(line).collect()
 }
@@ -60,7 +53,7 @@ fn replica_lines(run: &GameRun) -> Vec<String> {
 pub fn on_line(session: &mut GameSession, file: &mut ProgressFile, line: &str) -> ControlFlow<(), String> {
     let (page, word) = (session.page(), line.trim());
     let numbered = word.parse::<usize>().ok().and_then(|number| page.choices.get(number.checked_sub(1)?));
-    let named = || page.shortcuts.iter().copied().find(|choice| shortcut_word(*choice) == word);
+    let named = || page.shortcuts.iter().copied().find(|choice| shortcut_names(*choice).1 == word);
     let Some(choice) = numbered.map(|(_, choice)| *choice).or_else(named) else {
         if word == "quit" {
             return ControlFlow::Break(());

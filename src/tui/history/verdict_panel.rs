@@ -21,9 +21,7 @@ use crate::{
         pluralize,
     },
     histories::HistoryFormat,
-    terminal::paint::{
-        ColourRole, Glyphs, Line, Painter, Rect, RemainingArea, Span, cells, join, wrap_words,
-    },
+    terminal::paint::{ColourRole, Glyphs, Line, Painter, Rect, RemainingArea, cells, join, wrap_words},
     tui::{
         operations::{RowMark, RowSource as _, truncated},
         ui::{ListChoice, ListEntry},
@@ -56,13 +54,9 @@ impl HistoryViewer {
         let imported = &self.rows.imported;
         let how = format!("  {}, read as {}", imported.history.model.name(), imported.format.name());
         let room = usize::from(area.width).saturating_sub(how.len() + 11);
-        let name = paint.clip(&truncated(&imported.name), room);
-        let line = Line::from(vec![
-            paint.span(" laggard ", ColourRole::Title),
-            paint.span(format!(" {name}"), ColourRole::Text),
-            paint.span(how, ColourRole::Dim),
-        ]);
-        paint.line(area, 0, &line);
+        let name = format!(" {}", paint.clip(&truncated(&imported.name), room));
+        let parts = [(" laggard ", ColourRole::Title), (&name, ColourRole::Text), (&how, ColourRole::Dim)];
+        paint.line(area, 0, &paint.mixed_line(&parts));
     }
 
     /// The verdict on the whole history, readable from the back row.
@@ -80,12 +74,12 @@ impl HistoryViewer {
         };
         let sentence = judged.sentence(&self.rows.imported.history);
         let (word, rest) = sentence.split_once(':').unwrap_or((&sentence, ""));
-        let line = Line::from(vec![
-            Span::raw("  "),
-            paint.span(format!("{mark} {}", word.to_uppercase()), role),
-            paint.span(format!(" {rest}"), ColourRole::Text),
-        ]);
-        paint.line(area, 0, &line);
+        let (word, rest) = (format!("{mark} {}", word.to_uppercase()), format!(" {rest}"));
+        paint.line(
+            area,
+            0,
+            &paint.mixed_line(&[("  ", ColourRole::Text), (&word, role), (&rest, ColourRole::Text)]),
+        );
     }
 
     /// The current violation in sentences, or the reason why there is none.
@@ -102,7 +96,7 @@ impl HistoryViewer {
             }
             None => self.status_text().into_iter().collect(),
         };
-        let mark = paint.span(format!(" {} ", paint.glyphs.mark(ColourRole::Advice)), ColourRole::Advice);
+        let mark = paint.bullet(ColourRole::Advice);
         let lines = |sentence: &String| {
             let lines = wrap_words(sentence, (width - 4, width - 4), 3, paint.glyphs.ellipsis);
             paint.hanging_lines(&mark, lines, ColourRole::Text)

@@ -7,7 +7,7 @@ use crate::{
     scenario::units::group_digits,
     statistics::{CureRanking, FigureTable, RankedCure, own_settings},
     terminal::{
-        paint::{ColourRole, Line, Painter, Position, Rect, RemainingArea, Span, cells, wrap},
+        paint::{ColourRole, Line, Painter, Position, Rect, RemainingArea, Span, cells, centred, wrap},
         shell::set_options,
     },
     tui::{
@@ -35,21 +35,15 @@ pub(super) fn draw_cures(
     let widest = list.entries.iter().map(|entry| entry.text.width()).max().unwrap_or(0);
     let width = cells((widest + table.width() + MARGINS).max(72)).min(area.width);
     let notes = wrap(&table.notes.join(" "), width.saturating_sub(4));
-    let height = cells(list.entries.len() + notes.len() + 6).saturating_add(DETAIL_ROWS).min(area.height);
-    let area =
-        Rect { x: area.x + (area.width - width) / 2, y: area.y + (area.height - height) / 2, width, height };
+    let height = cells(list.entries.len() + notes.len() + 6).saturating_add(DETAIL_ROWS);
+    let area = centred(area, width, height);
     paint.clear(area);
     let title =
         format!("Cures, over seeds 1 to {}: Enter shows one beside this run", group_digits(ranking.runs));
     let mut rows = RemainingArea(paint.frame(area, &title));
     let names = usize::from(width).saturating_sub(table.width() + MARGINS).max(MIN_NAME_WIDTH / 2);
     let line = |paint: &Painter<'_>, name: &str, figures: &str, role: ColourRole| {
-        let name = paint.clip(name, names);
-        let text = format!(
-            " {name}{}{}",
-            " ".repeat(names - name.width()),
-            figures.replace('±', paint.glyphs.plus_minus)
-        );
+        let text = format!(" {}{}", paint.pad(name, names), figures.replace('±', paint.glyphs.plus_minus));
         Line::from(vec![Span::raw(paint.glyphs.mark(role)), paint.span(text.trim_end(), role)])
     };
     let (top, filter) = (rows.take_top(3), format!("/ {}", list.filter));

@@ -15,7 +15,7 @@ use crate::{
     sim::{NodeStatus, RegionView, ReplicaView, UpstreamView},
     terminal::paint::{Buffer, ColourRole, Line, Painter, Rect, Span, join, spans_width, wrap, wrap_words},
     tui::{
-        cluster,
+        cluster::{CardContext, summary_line},
         outage_label::{OutageLabel, describe_messages},
         sql_status::SqlStatus,
         ui::{SidePanel, Ui, badges},
@@ -284,10 +284,8 @@ fn add_session(fields: &mut FieldWriter<'_, '_>, ui: &Ui, snapshot: &Snapshot) {
     let policy = &client.policy;
     let checks = snapshot.run.ledger().guarantee_tallies(ui.selection.client);
     if checks.iter().any(|badge| badge.checks > 0) {
-        fields.add(
-            "verdicts",
-            &format!("{}: {}", client.name, badges(ui.selection.client, ui.glyphs, snapshot)),
-        );
+        let badges = badges(ui.selection.client, ui.glyphs, snapshot);
+        fields.add("verdicts", &format!("{}: {badges}", client.name));
     }
     if policy.guarantees.is_empty() {
         return;
@@ -374,9 +372,8 @@ pub(crate) fn selected_replica_summary(ui: &Ui, snapshot: &Snapshot) -> (String,
     if ui.side_panel == SidePanel::Inspector {
         return selected_replica_details(ui, snapshot);
     }
-    let line = lines_to_text(ui, |paint| {
-        vec![cluster::summary_line(paint, (ui, snapshot), ui.selection.replica, COPY_WIDTH)]
-    });
+    let ctx = CardContext::selected(ui, snapshot);
+    let line = lines_to_text(ui, |paint| vec![summary_line(paint, ctx, COPY_WIDTH)]);
     (format!("the line of {}", snapshot.replica_name(ui.selection.replica)), line)
 }
 

@@ -154,10 +154,9 @@ pub(crate) fn draw_advice(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot
         return;
     }
     let Some(narration) = coach::narration(ui, snapshot) else {
-        draw_sentence(paint, area, coach::advice(ui, snapshot));
-        return;
+        return draw_sentence(paint, area, coach::advice(ui, snapshot));
     };
-    let mark = advice_mark(paint);
+    let mark = paint.bullet(ColourRole::Advice);
     let lines = wrap(&narration.text, area.width.saturating_sub(4));
     let is_cut = lines.len() > usize::from(area.height);
     let mut free = area.width;
@@ -181,9 +180,5 @@ pub(crate) fn draw_advice(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot
 fn draw_sentence(paint: &mut Painter<'_>, area: Rect, text: String) {
     let fits = text.width() + 4 <= usize::from(area.width);
     let lines = if area.height > 1 && !fits { wrap(&text, area.width.saturating_sub(4)) } else { vec![text] };
-    paint.lines(area, &paint.hanging_lines(&advice_mark(paint), lines, ColourRole::Advice));
-}
-
-fn advice_mark(paint: &Painter<'_>) -> Span<'static> {
-    paint.span(format!(" {} ", paint.glyphs.mark(ColourRole::Advice)), ColourRole::Advice)
+    paint.lines(area, &paint.hanging_lines(&paint.bullet(ColourRole::Advice), lines, ColourRole::Advice));
 }

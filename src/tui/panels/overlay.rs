@@ -4,8 +4,8 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use crate::{
     lab::Snapshot,
-    terminal::paint::{ColourRole, Line, Painter, Position, Rect, Span, cells},
-    tui::ui::{FilterList, ListEntry, ListKind, Overlay, Prompt, StatusLine, Ui},
+    terminal::paint::{ColourRole, Line, Painter, Position, Rect, RemainingArea, Span, cells, centred},
+    tui::ui::{FilterList, ListEntry, ListKind, Overlay, Prompt, Ui},
 };
 
 use super::{cures::draw_cures, footer::status_text};
@@ -28,7 +28,7 @@ pub(crate) fn draw_overlay(
             draw_cures(paint, area, (list, ranking), snapshot)
         }
         Overlay::Choice(kind, list) => draw_list(paint, area, list, &list_title(paint, *kind, ui, snapshot)),
-        Overlay::Prompt(prompt) => draw_prompt(paint, area, ui.status.line.as_ref(), prompt),
+        Overlay::Prompt(prompt) => draw_prompt(paint, area, ui, prompt),
     }
 }
 
@@ -75,22 +75,21 @@ fn draw_list(paint: &mut Painter<'_>, area: Rect, list: &FilterList, title: &str
     let width = cells(widest.max(title.width() + 6)).min(96).min(area.width);
     let is_cut = widest > usize::from(width.saturating_sub(2));
     let detail_rows = if is_cut { 2 } else { 0 };
-    let height = cells(list.entries.len()).saturating_add(3 + detail_rows).max(6).min(area.height);
-    let corner = (area.x + (area.width - width) / 2, area.y + (area.height - height) / 2);
-    let area = Rect { x: corner.0, y: corner.1, width, height };
+    let height = cells(list.entries.len()).saturating_add(3 + detail_rows).max(6);
+    let area = centred(area, width, height);
     paint.clear(area);
     let inner = paint.frame(area, title);
     let filter = paint.clip(&list.filter, usize::from(inner.width).saturating_sub(4));
     let filter = Line::from(vec![paint.span(" / ", ColourRole::HintKey), Span::raw(filter)]);
     paint.line(inner, 0, &filter);
     let cursor = Position::new(inner.x + cells(filter.width()), inner.y);
-    let mut body = Rect { y: inner.y + inner.height.min(1), height: inner.height.saturating_sub(1), ..inner };
-    if is_cut && body.height > 6 {
-        body.height -= detail_rows;
+    let mut rows = RemainingArea(inner);
+    rows.take_top(1);
+    if is_cut && rows.0.height > 6 {
         let selected = shown.get(list.selected).map_or("", |entry| &*entry.text);
-        let below = Rect { y: body.bottom(), height: detail_rows, ..body };
-        paint.paragraph((below, 0), 1, selected, ColourRole::Advice);
+        paint.paragraph((rows.take_bottom(detail_rows), 0), 1, selected, ColourRole::Advice);
     }
+    let body = rows.0;
     // The row below the selected one shows that there is more.
     let first = (list.selected + 2).min(shown.len()).saturating_sub(usize::from(body.height));
     for (row, (index, entry)) in (0..body.height).zip(shown.iter().enumerate().skip(first)) {
@@ -125,26 +124,16 @@ fn entry_line(paint: &Painter<'_>, entry: &ListEntry, width: usize, role: Colour
     if entry.is_heading() {
         return paint.span_line(format!(" {}", entry.label), ColourRole::Title);
     }
-    let label = paint.clip(&entry.label, width);
-    let pad = " ".repeat(width - label.width());
-    Line::from(vec![
-        Span::raw(paint.glyphs.mark(role)),
-        paint.span(format!(" {label}{pad}  "), ColourRole::HintKey),
-        paint.span(entry.text.clone(), role),
-    ])
+    let label = format!(" {}  ", paint.pad(&entry.label, width));
+    let mark = paint.glyphs.mark(role);
+    paint.mixed_line(&[(mark, ColourRole::Text), (&label, ColourRole::HintKey), (&entry.text, role)])
 }
 
 /// The last two rows: a hint or an error, and the typed text.
-fn draw_prompt(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    status: Option<&StatusLine>,
-    prompt: &Prompt,
-) -> Option<Position> {
-    let height = 2.min(area.height);
-    let area = Rect { y: area.bottom() - height, height, ..area };
+fn draw_prompt(paint: &mut Painter<'_>, area: Rect, ui: &Ui, prompt: &Prompt) -> Option<Position> {
+    let area = RemainingArea(area).take_bottom(2);
     paint.clear(area);
-    let above = match status {
+    let above = match &ui.status.line {
         Some(status) => status_text(paint, status),
         None => paint.span_line(format!("   {}", prompt.kind.usage()), ColourRole::Dim),
     };
@@ -157,7 +146,7 @@ fn draw_prompt(
     let shown: String = prompt.text.chars().skip(hidden).collect();
     let before: String = typed.chars().skip(hidden).collect();
     let x = area.x + cells(label.len() + before.width());
-    let row = height.saturating_sub(1);
+    let row = area.height.saturating_sub(1);
     paint.line(area, row, &Line::from(vec![paint.span(label, ColourRole::HintKey), Span::raw(shown)]));
     let cursor = Position::new(x, area.y + row);
     area.contains(cursor).then_some(cursor)

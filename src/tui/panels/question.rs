@@ -74,18 +74,14 @@ pub(crate) fn question_rows(ui: &Ui, width: u16) -> u16 {
 /// Draws the question at the bottom of `area`. Returns the rows of its choices while a click can mark one.
 pub(crate) fn draw_question(paint: &mut Painter<'_>, area: Rect, ui: &Ui) -> Vec<Rect> {
     let Some(panel) = QuestionPanel::of(ui, area.width) else { return Vec::new() };
-    let height = panel.rows().min(area.height);
-    let area = Rect { y: area.bottom() - height, height, ..area };
-    paint.clear(area);
-    paint.rule(area, &panel.title);
     let text = panel.text.iter().map(|line| paint.bold_span(format!(" {line}"), ColourRole::Text).into());
     let (choices, correct) = (panel.question.choices.iter().enumerate(), correct_choice(&panel.question));
     let choices = choices.map(|choice| choice_line(paint, area.width, choice, (ui, correct)));
     let below = panel.below.iter().map(|(text, role)| paint.span_line(format!(" {text}"), *role));
     let lines: Vec<Line<'_>> = text.chain(choices).chain(below).collect();
-    paint.lines(Rect { y: area.y + 1, height: height.saturating_sub(1), ..area }, &lines);
+    let below = paint.bottom_panel(area, panel.rows(), &panel.title, &lines);
     let choices = if ui.question.is_open() { panel.question.choices.len() } else { 0 };
-    area.rows().skip(1 + panel.text.len()).take(choices).collect()
+    below.rows().skip(panel.text.len()).take(choices).collect()
 }
 
 /// `▸[b] ▲ green        ▮▮▮▮▮▮ 6`: a choice with its votes. The correct one gets a mark when it is known.

@@ -4,7 +4,7 @@
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
-    base::{NodeId, SimDuration},
+    base::{KeyId, NodeId, SimDuration},
     check::Loss,
     data::KeyState,
     lab::{ReplicaFreshness, Snapshot},
@@ -33,10 +33,7 @@ fn describe_next_message(snapshot: &Snapshot) -> String {
     let Some(message) = message else {
         return describe_next_apply(snapshot).unwrap_or_else(|| "next: nothing is on its way".into());
     };
-    let what = match message.carries {
-        Some(write) => format!("w{}", write.0),
-        None => message.kind.name().to_owned(),
-    };
+    let what = message.carries.map_or_else(|| message.kind.name().to_owned(), |write| write.to_string());
     format!("next: {what} → {}{}", snapshot.replica_name(message.to), describe_delivery(message, snapshot))
 }
 
@@ -73,11 +70,6 @@ fn describe_delivery(message: &MessageView, snapshot: &Snapshot) -> String {
     }
 }
 
-/// `None`: a partition has a line of its own.
-fn no_partition(snapshot: &Snapshot) -> Option<String> {
-    snapshot.view.partitions.is_empty().then(|| "no partition".to_owned())
-}
-
 /// `None` in an exported picture, which shows only the present.
 fn next_message(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     ui.export.is_none().then(|| describe_next_message(snapshot))
@@ -93,7 +85,9 @@ pub(crate) fn draw_next_on_rule(
 ) {
     let fits = |text: &String| usize::from(area.width) >= title.width() + text.width() + 8;
     let next = next_message(ui, snapshot);
-    let both = join(no_partition(snapshot).iter().chain(&next), "  ");
+    // A partition has a line of its own.
+    let whole = snapshot.view.partitions.is_empty().then_some("no partition");
+    let both = join(whole.into_iter().chain(next.as_deref()), "  ");
     let texts = [Some(both).filter(|text| !text.is_empty()), next].into_iter().flatten();
     if let Some(text) = texts.map(|text| format!(" {text} ")).find(fits) {
         let line = paint.span_line(text, ColourRole::Title);
@@ -137,7 +131,7 @@ pub(crate) fn draw_situation(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snaps
 /// Every partition: its sides, its duration, the messages dropped at it. The names of the sides are shortened if needed.
 pub(crate) fn draw_partitions(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
     let now = snapshot.view.position.at;
-    let mark = paint.span(format!(" {} ", paint.glyphs.mark(ColourRole::Partition)), ColourRole::Partition);
+    let mark = paint.bullet(ColourRole::Partition);
     let partitions = &snapshot.view.partitions;
     let heal = if ui.export.is_some() { "" } else { "  P heals" };
     for (row, partition) in (0..area.height).zip(partitions) {
@@ -190,22 +184,18 @@ enum DetailLevel {
     Shapes,
 }
 
-/// The headline counts the lost writes of these keys.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum LossScope {
-    FocusedKey,
-    AllKeys,
-}
-
 /// Agreement on the left; lost writes, messages in flight and the stalest replica on the right. The left part takes shorter
 /// forms until both fit.
 pub(crate) fn draw_headline(paint: &mut Painter<'_>, area: Rect, snapshot: &Snapshot) {
     let left =
         agreement_line(paint, snapshot, (DetailLevel::Full, snapshot.convergence.groups.len())).width();
     let fits = |line: &Line<'_>| left + line.width() < usize::from(area.width);
-    let of_all = Some(replication_line(paint, area.width, snapshot, LossScope::AllKeys)).filter(fits);
-    let right =
-        of_all.unwrap_or_else(|| replication_line(paint, area.width, snapshot, LossScope::FocusedKey));
+    let mut losses = snapshot.lost_writes();
+    let mut right = replication_line(paint, area.width, snapshot, &losses);
+    if !fits(&right) {
+        losses.retain(|(key, _)| *key == snapshot.focus);
+        right = replication_line(paint, area.width, snapshot, &losses);
+    }
     let room = paint.line_right(area, 0, &right).saturating_sub(1);
     let fitting = summary_variants(paint, snapshot).find(|line| line.width() <= usize::from(room));
     let line = fitting.or_else(|| summary_variants(paint, snapshot).last()).unwrap_or_default();
@@ -218,7 +208,7 @@ pub(crate) fn headline_lines(paint: &Painter<'_>, width: u16, snapshot: &Snapsho
     let lines =
         summary_variants(paint, snapshot).map(|line| line.spans.into_iter().skip(3).collect::<Line<'_>>());
     let mut fits = lines.filter(|line| line.width() <= usize::from(width));
-    [fits.next().unwrap_or_default(), replication_line(paint, width, snapshot, LossScope::AllKeys)]
+    [fits.next().unwrap_or_default(), replication_line(paint, width, snapshot, &snapshot.lost_writes())]
 }
 
 /// The left part in shorter and shorter forms, then with fewer and fewer values.
@@ -289,21 +279,18 @@ fn group_spans(paint: &Painter<'_>, held: &KeyState, detail: DetailLevel) -> Vec
     spans
 }
 
-/// The right part of the headline.
+/// The right part of the headline, with these numbers of lost writes.
 fn replication_line(
     paint: &Painter<'_>,
     width: u16,
     snapshot: &Snapshot,
-    losses: LossScope,
+    losses: &[(KeyId, u64)],
 ) -> Line<'static> {
     let mut spans = Vec::new();
     let gap = if width < 80 { " " } else { "  " };
-    for (key, lost) in snapshot.lost_writes().iter().filter(|_| !snapshot.has_question()) {
-        let of = match losses {
-            _ if *key == snapshot.focus => String::new(),
-            LossScope::FocusedKey => continue,
-            LossScope::AllKeys => format!("of {} ", paint.clip(snapshot.key_name(*key), 12)),
-        };
+    for (key, lost) in losses.iter().filter(|_| !snapshot.has_question()) {
+        let name = paint.clip(snapshot.key_name(*key), 12);
+        let of = if *key == snapshot.focus { String::new() } else { format!("of {name} ") };
         let writes = match lost {
             _ if width < 80 => "",
             1 => "write ",

@@ -24,13 +24,10 @@ pub(crate) fn draw_summary_page(paint: &mut Painter<'_>, area: Rect, ui: &Ui, sn
     let asked = ui.question.results.iter().filter(|result| result.has_guesses()).map(describe_question);
     let asked = join(asked, ". ");
     let goal = snapshot.scenario.goal.as_ref();
+    let words = (!lesson.terms.is_empty()).then(|| format!("{} (? explains them)", lesson.terms.join(", ")));
     let about = [
         ("but", lesson.beyond.clone()),
-        (
-            "words",
-            Some(format!("{} (? explains them)", lesson.terms.join(", ")))
-                .filter(|_| !lesson.terms.is_empty()),
-        ),
+        ("words", words),
         ("seen", Some(describe_run(snapshot))),
         ("asked", Some(asked).filter(|asked| !asked.is_empty())),
         ("now", Some(format!("You can predict {}.", lesson.predict))),
@@ -40,7 +37,7 @@ pub(crate) fn draw_summary_page(paint: &mut Painter<'_>, area: Rect, ui: &Ui, sn
         let head = paint.span(format!("{head:<6}"), ColourRole::Dim);
         Some(paint.hanging_lines(&head, wrap(&text?, page.width.saturating_sub(6)), ColourRole::Text))
     });
-    let paragraphs: Vec<Vec<Line<'_>>> = paragraphs.map(|lines| lines.into_iter().collect()).collect();
+    let paragraphs: Vec<Vec<Line<'_>>> = paragraphs.collect();
     // Empty lines give way before any text does.
     let mut spare = usize::from(page.height)
         .saturating_sub(2 + lines.len() + paragraphs.iter().map(Vec::len).sum::<usize>());
@@ -60,12 +57,7 @@ fn draw_empty_page(paint: &mut Painter<'_>, area: Rect, title: &str) -> Rect {
     let area = Rect { y: area.y + 1, height: area.height.saturating_sub(1), ..area };
     paint.clear(area);
     paint.rule(area, title);
-    Rect {
-        x: area.x + 3,
-        y: area.y + 2,
-        width: area.width.saturating_sub(6),
-        height: area.height.saturating_sub(3),
-    }
+    Rect::new(area.x + 3, area.y + 2, area.width.saturating_sub(6), area.height.saturating_sub(3))
 }
 
 /// Each rule in full if all of them fit, else its first sentence.

@@ -32,11 +32,8 @@ pub(crate) fn draw_watch_notice(paint: &mut Painter<'_>, area: Rect, notice: &Wa
                 rest if rest.starts_with("error") => wrapped(&mark, rest, ColourRole::Error),
                 rest => wrapped(&" ".repeat(3 + line.len() - rest.len()), rest, ColourRole::Text),
             });
-            (
-                "The file has a mistake: this is the last good run",
-                "`laggard check` shows all",
-                lines.collect(),
-            )
+            let title = "The file has a mistake: this is the last good run";
+            (title, "`laggard check` shows all", lines.collect())
         }
         WatchNotice::Problems(problems) => {
             let lines = problems.iter().flat_map(|problem| wrapped(&mark, problem, ColourRole::Error));
@@ -47,11 +44,7 @@ pub(crate) fn draw_watch_notice(paint: &mut Painter<'_>, area: Rect, notice: &Wa
         lines.truncate(rows.saturating_sub(1));
         lines.push(paint.span_line(format!("   {} {more}", paint.glyphs.ellipsis), ColourRole::Dim));
     }
-    let height = cells(room.min(lines.len() + 1));
-    let area = Rect { y: area.bottom() - height, height, ..area };
-    paint.clear(area);
-    paint.rule(area, title);
-    paint.lines(Rect { y: area.y + 1, height: height.saturating_sub(1), ..area }, &lines);
+    paint.bottom_panel(area, cells(room.min(lines.len() + 1)), title, &lines);
 }
 
 /// True for `12 | text` and `| ^^^`.

@@ -5,7 +5,8 @@ use crate::{
     lab::Snapshot,
     terminal::paint::{ColourRole, Painter, Rect, RemainingArea, cells},
     tui::{
-        cluster, panels,
+        cluster::{self, CardContext},
+        panels,
         timeline_lanes::{self, CONDITION_ROWS},
         ui::{SidePanel, Ui},
     },
@@ -29,16 +30,13 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
     let lines = if area.height < 16 { lines.min(area.height / 3) } else { lines };
     let below = rows.take_bottom(lines);
     let rule = rows.take_bottom(1);
-    match ui.side_panel {
-        SidePanel::Closed => {
-            let title = panels::events_title(&ui.title_with_keys("last events", "Tab: more"), ui);
-            paint.rule(rule, &title);
-            panels::draw_next_on_rule(paint, rule, &title, ui, snapshot);
-            panels::draw_events(paint, below, ui, snapshot);
-        }
-        SidePanel::Explanation | SidePanel::Inspector => {
-            panels::draw_details_panel(paint, (rule, below), ui, snapshot);
-        }
+    if ui.side_panel == SidePanel::Closed {
+        let title = panels::events_title(&ui.title_with_keys("last events", "Tab: more"), ui);
+        paint.rule(rule, &title);
+        panels::draw_next_on_rule(paint, rule, &title, ui, snapshot);
+        panels::draw_events(paint, below, ui, snapshot);
+    } else {
+        panels::draw_details_panel(paint, (rule, below), ui, snapshot);
     }
     // A narrow screen has cards if it is tall enough for them, as a phone is.
     if area.height + lane < if area.width < 80 { 20 } else { 16 } {
@@ -74,8 +72,8 @@ fn draw_list(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapsh
     let height = usize::from(rows.0.height);
     let first = (ui.selection.replica.index() + 1).saturating_sub(height);
     for (row, index) in (0..rows.0.height).zip(first..count) {
-        let line = cluster::summary_line(paint, (ui, snapshot), NodeId::at(index), area.width);
-        paint.line(rows.0, row, &line);
+        let ctx = CardContext { ui, snapshot, node: NodeId::at(index) };
+        paint.line(rows.0, row, &cluster::summary_line(paint, ctx, area.width));
         // A click selects the replica. Those above the first line have no place.
         ui.frame.cards.resize(index, Rect::default());
         ui.frame.cards.push(Rect { y: rows.0.y + row, height: 1, ..rows.0 });

@@ -32,7 +32,7 @@ use crate::{
 
 use super::{
     definition::{Dock, ViewDefinition},
-    metrics::{percent, quantile},
+    metrics::{percent, quantile, sorted},
 };
 pub(crate) use state::{CompareViewState, ComparisonCandidate};
 
@@ -59,12 +59,13 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
         return paint.paragraph((area, 1), 1, text, ColourRole::Text);
     };
     let mut rows = RemainingArea(area);
-    let statistics = statistics(snapshot).into_iter().zip(statistics(&comparison.other)).collect::<Vec<_>>();
+    let statistics = statistics_lines(paint, area.width, [snapshot, &comparison.other]);
     let mut notes = notes(comparison);
     // The last note is about keys.
     notes.truncate(notes.len() - usize::from(ui.export.is_some()));
     let wanted = cells(statistics.len() + notes.len() + 1);
-    let below = rows.take_bottom(wanted.min(area.height.saturating_sub(MIN_CLUSTER_HEIGHT + 2)));
+    let mut below =
+        RemainingArea(rows.take_bottom(wanted.min(area.height.saturating_sub(MIN_CLUSTER_HEIGHT + 2))));
     let titles = titles(ui, snapshot, comparison);
     // Both sides have the same width, and so the same layout. The line between them is drawn first.
     let left = Rect { width: area.width / 2, ..rows.0 };
@@ -76,7 +77,11 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
     let layout = draw_side(paint, left, (ui, snapshot), &titles.0);
     let _ = draw_side(paint, right, (ui, &comparison.other), &titles.1);
     (ui.frame.columns, ui.frame.cards) = (layout.columns, layout.cards);
-    draw_statistics(paint, below, (&statistics, &notes));
+    paint.rule(below.take_top(1), "side by side, so far");
+    let notes: Vec<_> =
+        notes.iter().map(|note| paint.span_line(format!(" {note}"), ColourRole::Dim)).collect();
+    paint.lines(below.take_bottom(cells(notes.len()).min(below.0.height / 2)), &notes);
+    paint.lines(below.0, &statistics);
 }
 
 /// The titles of both sides.
@@ -136,14 +141,11 @@ fn statistics(snapshot: &Snapshot) -> Vec<(&'static str, String)> {
             operation.answer.as_ref().is_some_and(OperationOutcome::is_ok)
                 && (operation.act.verb() == "read") == read
         });
-        let mut took: Vec<SimDuration> = succeeded
-            .filter_map(|operation| Some(operation.returned?.at.at.since(operation.invoked.at.at)))
-            .collect();
-        took.sort();
-        describe_quantiles(&took)
+        describe_quantiles(&sorted(
+            succeeded.filter_map(|it| Some(it.returned?.at.at.since(it.invoked.at.at))),
+        ))
     };
-    let mut times = snapshot.run.ledger().times_to_consistency().collect::<Vec<_>>();
-    times.sort();
+    let times = sorted(snapshot.run.ledger().times_to_consistency());
     let of = |part: u64, all: u64| format!("{part} of {all}{}", percent(part, all));
     vec![
         ("stale reads", of(tally.stale_reads, tally.reads)),
@@ -186,34 +188,24 @@ fn notes(comparison: &Comparison) -> Vec<String> {
     }
 }
 
-type Statistic = (&'static str, String);
-
-fn draw_statistics(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    (statistics, notes): (&[(Statistic, Statistic)], &[String]),
-) {
-    let mut rows = RemainingArea(area);
-    paint.rule(rows.take_top(1), "side by side, so far");
-    let notes_at = rows.take_bottom(cells(notes.len()).min(rows.0.height / 2));
-    let width = usize::from(area.width.saturating_sub(NAME_WIDTH) / 2);
-    for (row, ((name, here), (_, there))) in (0..rows.0.height).zip(statistics) {
+/// A line for each statistic, with its value in both runs.
+fn statistics_lines(paint: &Painter<'_>, width: u16, runs: [&Snapshot; 2]) -> Vec<Line<'static>> {
+    let width = usize::from(width.saturating_sub(NAME_WIDTH) / 2);
+    let [here, there] = runs.map(statistics);
+    let line = |((name, here), (_, there)): (&(&str, String), &(&str, String))| {
         let style = paint.style(ColourRole::Text);
         // Differences are bold.
         let style = if here == there { style } else { bold(style) };
         let here = paint.clip(here, width.saturating_sub(2));
         let gap = " ".repeat(width.saturating_sub(here.width()));
-        let line = Line::from(vec![
+        Line::from(vec![
             paint.span(format!(" {name:<width$}", width = usize::from(NAME_WIDTH) - 1), ColourRole::Dim),
             Span::styled(here, style),
             Span::raw(gap),
             Span::styled(paint.clip(there, width), style),
-        ]);
-        paint.line(rows.0, row, &line);
-    }
-    for (row, note) in (0..).zip(notes) {
-        paint.text(notes_at, row, format!(" {note}"), ColourRole::Dim);
-    }
+        ])
+    };
+    here.iter().zip(&there).map(line).collect()
 }
 
 impl Ui {

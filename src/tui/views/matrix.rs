@@ -15,7 +15,7 @@ use crate::{
     data::VersionVector,
     lab::Snapshot,
     protocol::replica_of,
-    terminal::paint::{ColourRole, Line, Painter, Rect, Span, cells},
+    terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, Span, cells},
     tui::ui::Ui,
 };
 
@@ -53,10 +53,9 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
         return paint.paragraph((area, 0), 1, &text, ColourRole::Dim);
     }
     let legend = legend(paint, snapshot);
-    let body = Rect { height: area.height.saturating_sub(cells(legend.len())), ..area };
-    for (row, line) in (body.height..).zip(&legend) {
-        paint.line(area, row, line);
-    }
+    let mut rest = RemainingArea(area);
+    paint.lines(rest.take_bottom(cells(legend.len())), &legend);
+    let body = rest.0;
 
     let mut used = LABEL;
     let fits = |column: &&ActorColumn| {
@@ -110,9 +109,7 @@ fn label(paint: &Painter<'_>, node: NodeId, ui: &Ui, snapshot: &Snapshot) -> Spa
     let role = if is_selected { ColourRole::Selected } else { ColourRole::Title };
     let mark = paint.glyphs.mark(role);
     let number = if node.index() < 9 { (node.index() + 1).to_string() } else { " ".into() };
-    let name = paint.clip(snapshot.replica_name(node), LABEL - 4);
-    let gap = " ".repeat(LABEL - 3 - name.width());
-    paint.span(format!("{mark}{number} {name}{gap}"), role)
+    paint.span(format!("{mark}{number} {} ", paint.pad(snapshot.replica_name(node), LABEL - 4)), role)
 }
 
 fn cell(paint: &Painter<'_>, column: &ActorColumn, vector: &VersionVector) -> [Span<'static>; 2] {
@@ -131,10 +128,9 @@ fn align_right(text: Span<'static>, width: usize) -> [Span<'static>; 2] {
 }
 
 fn legend(paint: &Painter<'_>, snapshot: &Snapshot) -> Vec<Line<'static>> {
-    let mut lines = vec![Line::from(vec![
-        paint.span(format!(" {}", paint.glyphs.mark(ColourRole::Fresh)), ColourRole::Fresh),
-        paint.span(" as many as anyone has; without it: behind on them", ColourRole::Dim),
-    ])];
+    let mark = paint.span(format!(" {}", paint.glyphs.mark(ColourRole::Fresh)), ColourRole::Fresh);
+    let mut lines =
+        vec![mark + paint.span(" as many as anyone has; without it: behind on them", ColourRole::Dim)];
     let (settings, key) = (&snapshot.view.settings, snapshot.focus);
     if !settings.kind(key).is_crdt() && settings.conflict_resolution(key).uses_timestamps() {
         let text = " last write wins: a dropped write does not count";

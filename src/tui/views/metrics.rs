@@ -15,7 +15,10 @@ use crate::{
     base::SimDuration,
     check::{Bucket, Meters, Reads, Tally, pluralize},
     lab::Snapshot,
-    terminal::paint::{ColourRole, Line, Painter, Position, Rect, cells},
+    terminal::paint::{
+        ColourRole::{Advice, Dim, Message, Text, Title},
+        Line, Painter, Position, Rect, cells, narrowed,
+    },
     tui::scale::{format_per_mille, round_up},
 };
 
@@ -38,29 +41,26 @@ fn draw(paint: &mut Painter<'_>, area: Rect, snapshot: &Snapshot) {
     let above = Rect { height: area.height - below, ..area };
     let beside = area.width >= 70;
     let left = if beside { area.width / 2 } else { area.width };
-    draw_consistency_times(paint, Rect { width: left, ..above }, snapshot);
+    draw_consistency_times(paint, narrowed(Rect { width: left, ..above }), snapshot);
     if beside {
-        draw_staleness_by_age(paint, Rect { x: area.x + left, width: area.width - left, ..above }, snapshot);
+        let right = Rect { x: area.x + left, width: area.width - left, ..above };
+        draw_staleness_by_age(paint, narrowed(right), snapshot);
     }
     let rows = Rect { y: above.bottom(), height: below, ..area };
-    for (row, line) in (0..below).zip(over_time(paint, area.width, snapshot)) {
-        paint.line(rows, row, &line);
-    }
+    paint.lines(rows, &over_time(paint, area.width, snapshot));
 }
 
 /// How long recent writes took until every replica had them.
 fn draw_consistency_times(paint: &mut Painter<'_>, area: Rect, snapshot: &Snapshot) {
-    let area = Rect { x: area.x + area.width.min(1), width: area.width.saturating_sub(2), ..area };
-    let mut times = snapshot.run.ledger().times_to_consistency().collect::<Vec<_>>();
-    times.sort();
+    let times = sorted(snapshot.run.ledger().times_to_consistency());
     if times.is_empty() {
-        paint.text(area, 0, "time to consistency", ColourRole::Title);
-        return paint.text(area, 1, "no write is on every replica yet", ColourRole::Dim);
+        paint.text(area, 0, "time to consistency", Title);
+        return paint.text(area, 1, "no write is on every replica yet", Dim);
     }
     let title = format!("time to consistency ({})", pluralize(times.len() as u64, "write"));
-    paint.text(area, 0, title, ColourRole::Title);
+    paint.text(area, 0, title, Title);
     let quantile = |share| format!("p{share} {}", quantile(&times, share).unwrap_or_default());
-    paint.text(area, 1, [50, 95, 99].map(quantile).join("  "), ColourRole::Dim);
+    paint.text(area, 1, [50, 95, 99].map(quantile).join("  "), Dim);
     let buckets = time_buckets(&times, usize::from(area.height.saturating_sub(2)));
     let widest =
         |text: fn(&(SimDuration, u64)) -> String| buckets.iter().map(|bucket| text(bucket).width()).max();
@@ -70,13 +70,20 @@ fn draw_consistency_times(paint: &mut Painter<'_>, area: Rect, snapshot: &Snapsh
     let max = buckets.iter().map(|(_, count)| *count).max().unwrap_or(0).max(1);
     for (row, (upper, count)) in (2..area.height).zip(&buckets) {
         let length = usize::try_from((count * room).div_ceil(max)).unwrap_or(0);
-        let line = Line::from(vec![
-            paint.span(format!("{:>label$} ", format!("up to {upper}")), ColourRole::Dim),
-            paint.span(paint.glyphs.block.repeat(length), ColourRole::Message),
-            paint.span(format!(" {count}"), ColourRole::Text),
-        ]);
-        paint.line(area, row, &line);
+        let (name, bar) =
+            (format!("{:>label$} ", format!("up to {upper}")), paint.glyphs.block.repeat(length));
+        paint.line(
+            area,
+            row,
+            &paint.mixed_line(&[(&name, Dim), (&bar, Message), (&format!(" {count}"), Text)]),
+        );
     }
+}
+
+pub(super) fn sorted(times: impl Iterator<Item = SimDuration>) -> Vec<SimDuration> {
+    let mut times: Vec<_> = times.collect();
+    times.sort();
+    times
 }
 
 /// The smallest of the sorted times that `percent` of them do not exceed.
@@ -119,9 +126,8 @@ struct AgeBucket {
 
 /// The share of stale reads by the time since the key's last acknowledged write, beside a prediction from delays and levels.
 fn draw_staleness_by_age(paint: &mut Painter<'_>, area: Rect, snapshot: &Snapshot) {
-    let area = Rect { x: area.x + area.width.min(1), width: area.width.saturating_sub(2), ..area };
     let title = "stale reads by age of the newest write";
-    paint.text(area, 0, title, ColourRole::Title);
+    paint.text(area, 0, title, Title);
     let rows = age_buckets(snapshot, usize::from(area.height.saturating_sub(2)));
     let line = paint.glyphs.line.1;
     let note = match (&*snapshot.forecast(), rows.is_empty()) {
@@ -129,7 +135,7 @@ fn draw_staleness_by_age(paint: &mut Painter<'_>, area: Rect, snapshot: &Snapsho
         (Err(why), false) => format!("no prediction: {why}"),
         (Ok(_), _) => format!("{} measured  {line} predicted (PBS)", paint.glyphs.block),
     };
-    paint.text(area, 1, note, ColourRole::Dim);
+    paint.text(area, 1, note, Dim);
     let label = rows.iter().map(|age| age.upper.to_string().width() + 2).max().unwrap_or(0);
     let stale_text = |age: &AgeBucket| match age.reads.all {
         0 => "none".to_owned(),
@@ -141,27 +147,20 @@ fn draw_staleness_by_age(paint: &mut Painter<'_>, area: Rect, snapshot: &Snapsho
     for (row, age) in (2..area.height).zip(&rows) {
         let bar_length =
             |share: u64| usize::try_from((share * room as u64).div_ceil(1_000)).unwrap_or(0).min(room);
-        let filled = bar_length(share_of(&age.reads));
+        let filled = bar_length((age.reads.stale * 1_000).checked_div(age.reads.all).unwrap_or(0));
         let bar = paint.glyphs.block.repeat(filled) + &" ".repeat(room - filled);
-        let mut spans = vec![
-            paint.span(format!("{:>label$} ", format!("< {}", age.upper)), ColourRole::Dim),
-            paint.span(bar, ColourRole::Message),
-            paint.span(format!(" {:<tail$}", stale_text(age)), ColourRole::Text),
-        ];
-        if let Some(predicted) = age.predicted {
-            spans.push(paint.span(format!(" {line} {}", format_per_mille(predicted)), ColourRole::Advice));
-        }
-        paint.line(area, row, &Line::from(spans));
+        let name = format!("{:>label$} ", format!("< {}", age.upper));
+        let measured = format!(" {:<tail$}", stale_text(age));
+        let predicted =
+            age.predicted.map_or_else(String::new, |it| format!(" {line} {}", format_per_mille(it)));
+        let parts = [(&*name, Dim), (&bar, Message), (&measured, Text), (&predicted, Advice)];
+        paint.line(area, row, &paint.mixed_line(&parts));
         if let Some(predicted) = age.predicted.filter(|_| room > 0) {
             let at = cells(label + 1 + bar_length(predicted).saturating_sub(1));
             let at = Position::new(area.x.saturating_add(at), area.y + row);
-            paint.cell(at, line, paint.style(ColourRole::Advice));
+            paint.cell(at, line, paint.style(Advice));
         }
     }
-}
-
-fn share_of(reads: &Reads) -> u64 {
-    (reads.stale * 1_000).checked_div(reads.all).unwrap_or(0)
 }
 
 /// At most `limit` buckets, up to the last one with reads or predicted stale reads. A bucket without reads is merged with the
@@ -170,12 +169,11 @@ fn age_buckets(snapshot: &Snapshot, limit: usize) -> Vec<AgeBucket> {
     let measured = snapshot.run.meters().staleness_by_age();
     let forecast = snapshot.forecast();
     let of = |from, upper| (*forecast).as_ref().ok().map(|it| it.stale_between(from, upper));
-    let mut all: Vec<AgeBucket> = Meters::ages()
-        .map(|(from, upper)| {
-            let reads = measured.iter().find(|(of, ..)| *of == from).map(|(.., reads)| *reads);
-            AgeBucket { from, upper, reads: reads.unwrap_or_default(), predicted: of(from, upper) }
-        })
-        .collect();
+    let bucket = |(from, upper)| {
+        let reads = measured.iter().find(|(of, ..)| *of == from).map(|(.., reads)| *reads);
+        AgeBucket { from, upper, reads: reads.unwrap_or_default(), predicted: of(from, upper) }
+    };
+    let mut all: Vec<AgeBucket> = Meters::ages().map(bucket).collect();
     let tells = |age: &AgeBucket| age.reads.all > 0 || age.predicted.is_some_and(|share| share > 0);
     let last = all.iter().rposition(tells).map_or(0, |last| last + 1);
     // One more bucket shows that no stale reads follow.
@@ -214,10 +212,9 @@ fn over_time(paint: &Painter<'_>, width: u16, snapshot: &Snapshot) -> Vec<Line<'
     };
     let (tally, agreement) = (&snapshot.tally, &snapshot.convergence);
     let now_differ = agreement.other_keys_diverged + usize::from(!agreement.converged());
-    let name = |name: &str| paint.span(format!(" {name:<NAME_WIDTH$} "), ColourRole::Dim);
+    let name = |name: &str| paint.span(format!(" {name:<NAME_WIDTH$} "), Dim);
     let line = |title: &str, plot: String, text: String| {
-        let plot = paint.span(plot, ColourRole::Message);
-        Line::from(vec![name(title), plot, paint.span(format!(" {text}"), ColourRole::Text)])
+        Line::from(vec![name(title), paint.span(plot, Message), paint.span(format!(" {text}"), Text)])
     };
     let Tally { reads, stale_reads, writes, refused, timed_out, lost, partition, down, .. } = tally;
     let (ok, all) = (reads + writes, reads + writes + refused + timed_out);
@@ -239,10 +236,10 @@ fn over_time(paint: &Painter<'_>, width: u16, snapshot: &Snapshot) -> Vec<Line<'
         line("in flight", level(|bucket| bucket.in_flight), in_flight),
         line("stale", share(|bucket| (bucket.reads.stale, bucket.reads.all)), stale),
         line("answered", share(|bucket| (bucket.answered, bucket.answered + bucket.failed)), answered),
-        Line::from(vec![name(""), paint.span(axis, ColourRole::Dim)]),
+        Line::from(vec![name(""), paint.span(axis, Dim)]),
         messages_line(paint, snapshot),
-        Line::from(vec![name("died"), paint.span(dropped, ColourRole::Text)]),
-        Line::from(vec![name("predicted"), paint.span(forecast, ColourRole::Dim)]),
+        Line::from(vec![name("died"), paint.span(dropped, Text)]),
+        Line::from(vec![name("predicted"), paint.span(forecast, Dim)]),
     ]
 }
 
@@ -251,13 +248,13 @@ pub(super) fn percent(part: u64, all: u64) -> String {
 }
 
 fn messages_line(paint: &Painter<'_>, snapshot: &Snapshot) -> Line<'static> {
-    let mut spans = vec![paint.span(format!(" {:<NAME_WIDTH$}", "messages"), ColourRole::Dim)];
+    let mut spans = vec![paint.span(format!(" {:<NAME_WIDTH$}", "messages"), Dim)];
     for (kind, count) in snapshot.run.meters().messages() {
-        spans.push(paint.span(format!(" {}", kind.name()), ColourRole::Dim));
-        spans.push(paint.span(format!(" {count} "), ColourRole::Text));
+        spans.push(paint.span(format!(" {}", kind.name()), Dim));
+        spans.push(paint.span(format!(" {count} "), Text));
     }
     if snapshot.run.meters().messages().is_empty() {
-        spans.push(paint.span(" none yet", ColourRole::Dim));
+        spans.push(paint.span(" none yet", Dim));
     }
     Line::from(spans)
 }

@@ -4,7 +4,7 @@ mod state;
 
 use crate::{
     lab::{LaboratoryRequest, Snapshot},
-    terminal::paint::{Painter, Position, Rect, cells, join},
+    terminal::paint::{Painter, Position, Rect, RemainingArea, cells, join},
     tui::{
         operations::{self, FILTER_BATCH, RowAreas, RowSource as _},
         registry::Action,
@@ -65,20 +65,17 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) -
     let searches = ui.views.operations.is_searching();
     let OperationsViewState { table, is_explaining, imported, .. } = &mut ui.views.operations;
     let shown = OperationRows::of(imported.as_ref(), snapshot);
-    let mut above = area;
+    let mut rest = RemainingArea(area);
     if *is_explaining {
         let lines = paint.bullet_lines(area.width, &shown.describe(table.selected(shown.rows())));
         let max = (area.height * 3 / 5).max(2).min(area.height.saturating_sub(3));
-        let height = cells(lines.len() + 1).min(max);
-        above.height -= height;
-        let rule = Rect { y: above.bottom(), height: height.min(1), ..area };
+        let mut below = RemainingArea(rest.take_bottom(cells(lines.len() + 1).min(max)));
         let title = match shown {
             OperationRows::Run(_) => "the chosen operation (Enter again: go there, e: why, Esc closes)",
             OperationRows::Imported(_) => "the chosen operation (Esc closes)",
         };
-        paint.rule(rule, title);
-        let below = Rect { y: rule.bottom(), height: height.saturating_sub(1), ..area };
-        paint.lines(below, &lines);
+        paint.rule(below.take_top(1), title);
+        paint.lines(below.0, &lines);
     }
     let nothing = if shown.rows().count() == 0 {
         "nobody has read or written yet: w writes, r reads"
@@ -87,7 +84,7 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) -
     } else {
         "nothing matches; / changes the filter, Esc drops it"
     };
-    operations::draw(paint, above, shown.rows(), table, nothing)
+    operations::draw(paint, rest.0, shown.rows(), table, nothing)
 }
 
 impl Ui {

@@ -16,7 +16,7 @@ use crate::{
     base::SimTime,
     lab::{
         LaboratoryRequest, Snapshot,
-        chart::{CausalCone, CausalRelation, DiagramEvent},
+        chart::{CausalCone, CausalRelation},
     },
     terminal::paint::{ColourRole, Line, Painter, Position, Rect},
     tui::{
@@ -76,19 +76,15 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> Op
     let row = area.height - footer;
     lanes::draw_axis(paint, Rect { y: area.y + row, height: 1, ..area }, &ctx);
     if footer > 1 {
-        paint.line(area, row + 1, &selected_event_line(paint, event, &ctx));
+        paint.line(area, row + 1, &selected_event_line(paint, &ctx));
         paint.line(area, row + 2, &legend(paint, &ctx));
     }
     Some(layout)
 }
 
 /// The last event at the selected replica.
-fn selected_event_line(
-    paint: &Painter<'_>,
-    event: Option<&DiagramEvent>,
-    ctx: &DiagramContext<'_>,
-) -> Line<'static> {
-    let Some(event) = event else {
+fn selected_event_line(paint: &Painter<'_>, ctx: &DiagramContext<'_>) -> Line<'static> {
+    let Some(event) = ctx.chart.last_event(ctx.ui.selection.replica, ctx.snapshot.view.position) else {
         let name = ctx.snapshot.replica_name(ctx.ui.selection.replica);
         let text = format!(" {name}: nothing has happened there in this stretch");
         return paint.span_line(text, ColourRole::Dim);
@@ -122,10 +118,10 @@ fn legend(paint: &Painter<'_>, ctx: &DiagramContext<'_>) -> Line<'static> {
     let marks = marks.into_iter().flat_map(|(role, text)| entry(paint.glyphs.mark(role), role, text));
     let keys = [("arrows", "scrub"), ("{ }", "zoom"), ("Enter", "cause and effect")];
     let keys = keys.into_iter().filter(|_| ctx.ui.export.is_none()).flat_map(|(key, action)| {
-        [
-            paint.span(format!("  {key}"), ColourRole::HintKey),
-            paint.span(format!(" {action}"), ColourRole::Dim),
-        ]
+        paint.mixed_line(&[
+            (&format!("  {key}"), ColourRole::HintKey),
+            (&format!(" {action}"), ColourRole::Dim),
+        ])
     });
     marks.chain(keys).collect()
 }

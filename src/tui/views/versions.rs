@@ -68,16 +68,15 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> Op
         }
     }
     let end = layout.lane_rows().end.max(draw_other_keys(paint, &ctx, body));
-    chart.bars.iter().for_each(|bar| lanes::draw_outage(paint, &ctx, bar));
-    lanes::draw_partitions(paint, &ctx);
+    lanes::draw_faults(paint, &ctx);
     lanes::draw_playhead(paint, &ctx, layout.lane_rows().start..end);
     lanes::draw_axis(paint, Rect { y: body.bottom(), height: 1, ..area }, &ctx);
-    let stale = paint.glyphs.mark(ColourRole::Stale).repeat(2);
-    let legend = Line::from(vec![
-        paint.span(format!(" {stale}"), ColourRole::Stale),
-        paint.span(" stale: a newer write was acknowledged   ", ColourRole::Dim),
-        paint.span("+1s", ColourRole::Text),
-        paint.span(" after the first replica", ColourRole::Dim),
+    let stale = format!(" {}", paint.glyphs.mark(ColourRole::Stale).repeat(2));
+    let legend = paint.mixed_line(&[
+        (&stale, ColourRole::Stale),
+        (" stale: a newer write was acknowledged   ", ColourRole::Dim),
+        ("+1s", ColourRole::Text),
+        (" after the first replica", ColourRole::Dim),
     ]);
     paint.line(area, body.height + 1, &legend);
     Some(layout)
@@ -130,17 +129,13 @@ fn draw_periods(
         let behind = stale.map_or(end..end, |(since, until)| {
             layout.column(since).max(from)..until.map_or(end, |until| layout.column(until) + 1).min(end)
         });
-        let style = match &holding.value {
-            Some(value) => paint.theme.value(value),
-            None => paint.style(ColourRole::Dim),
-        };
-        for x in from..end {
-            let (glyph, style) = if behind.contains(&x) {
-                (paint.glyphs.mark(ColourRole::Stale), paint.style(ColourRole::Stale))
+        let style = holding.value.as_ref().map_or(paint.style(ColourRole::Dim), |it| paint.theme.value(it));
+        for at in (from..end).map(|x| Position::new(x, row)) {
+            if behind.contains(&at.x) {
+                paint.mark_cell(at, ColourRole::Stale);
             } else {
-                (paint.glyphs.line.0, style)
-            };
-            paint.cell(Position::new(x, row), glyph, style);
+                paint.cell(at, paint.glyphs.line.0, style);
+            }
         }
         let shape = holding.value.as_deref().map_or(paint.glyphs.dot, |value| paint.shape(value));
         let name = format!("{shape} {} ", name(holding));

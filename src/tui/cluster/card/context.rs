@@ -13,13 +13,18 @@ use crate::{
 };
 
 #[derive(Clone, Copy)]
-pub(super) struct CardContext<'a> {
-    pub(super) ui: &'a Ui,
-    pub(super) snapshot: &'a Snapshot,
-    pub(super) node: NodeId,
+pub(crate) struct CardContext<'a> {
+    pub(crate) ui: &'a Ui,
+    pub(crate) snapshot: &'a Snapshot,
+    pub(crate) node: NodeId,
 }
 
 impl<'a> CardContext<'a> {
+    /// Of the selected replica.
+    pub(crate) fn selected(ui: &'a Ui, snapshot: &'a Snapshot) -> Self {
+        Self { ui, snapshot, node: ui.selection.replica }
+    }
+
     pub(super) fn replica(self) -> &'a ReplicaView {
         &self.snapshot.view.replicas[self.node.index()]
     }
@@ -31,7 +36,7 @@ impl<'a> CardContext<'a> {
         format!("{number}{}", self.replica().name)
     }
 
-    pub(super) fn is_selected(self) -> bool {
+    pub(crate) fn is_selected(self) -> bool {
         self.ui.selection.replica == self.node
     }
 
@@ -40,7 +45,7 @@ impl<'a> CardContext<'a> {
     }
 
     /// True if the replica keeps a copy of the focused key.
-    pub(super) fn owns_key(self) -> bool {
+    pub(crate) fn owns_key(self) -> bool {
         self.replica().owns[self.snapshot.focus.index()]
     }
 

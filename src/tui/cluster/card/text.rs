@@ -18,7 +18,6 @@ use crate::{
     tui::{
         cluster::CardSize,
         outage_label::{OutageLabel, describe_messages},
-        ui::Ui,
     },
 };
 
@@ -49,7 +48,8 @@ pub(super) fn unconfirmed(ctx: CardContext<'_>) -> Option<String> {
     Some(format!("{} unconfirmed", version.id))
 }
 
-pub(super) fn value(paint: &Painter<'_>, ctx: CardContext<'_>, width: usize) -> Vec<Span<'static>> {
+/// The focused key's value on a replica, in `width` columns.
+pub(crate) fn value_spans(paint: &Painter<'_>, ctx: CardContext<'_>, width: usize) -> Vec<Span<'static>> {
     let held = &ctx.replica().held[ctx.snapshot.focus.index()];
     match ctx.versions() {
         _ if !ctx.owns_key() => vec![paint.span("holds no copy", ColourRole::Dim)],
@@ -85,6 +85,16 @@ fn values(paint: &Painter<'_>, held: &[Arc<Version>], hidden: usize, width: usiz
         spans.push(paint.span(more, ColourRole::Dim));
     }
     spans
+}
+
+/// What is wrong with a replica, in one word. `None` for a fresh one, and while a question hides its freshness.
+pub(crate) fn status_word(snapshot: &Snapshot, node: NodeId) -> Option<(ColourRole, &'static str)> {
+    match (OutageLabel::of_replica(&snapshot.view.replicas[node.index()]), snapshot.freshness(node)) {
+        (Some(away), _) => Some((away.role, away.large)),
+        (None, ReplicaFreshness::Fresh | ReplicaFreshness::Hidden) => None,
+        (None, ReplicaFreshness::Stale(_)) => Some((ColourRole::Stale, "STALE")),
+        (None, ReplicaFreshness::InConflict) => Some((ColourRole::Diverged, "CONFLICT")),
+    }
 }
 
 /// Down, frozen, in conflict, fresh, or stale and by how much.
@@ -161,13 +171,7 @@ pub(super) fn partition(paint: &Painter<'_>, ctx: CardContext<'_>) -> Span<'stat
 }
 
 /// A replica in five lines, the most important first: name and write, state, clients and the last answer, traffic, badges.
-pub(crate) fn summary_lines(
-    paint: &Painter<'_>,
-    (ui, snapshot): (&Ui, &Snapshot),
-    node: NodeId,
-    width: u16,
-) -> [Line<'static>; 5] {
-    let ctx = CardContext { ui, snapshot, node };
+pub(crate) fn summary_lines(paint: &Painter<'_>, ctx: CardContext<'_>, width: u16) -> [Line<'static>; 5] {
     let room = usize::from(width).saturating_sub(2);
     let role = if ctx.is_selected() { ColourRole::Selected } else { ColourRole::Title };
     let mark = Span::raw(format!("{} ", paint.glyphs.mark(role)));
@@ -177,10 +181,7 @@ pub(crate) fn summary_lines(
         held.extend([Span::styled(paint.shape(&text), paint.theme.value(&text)), Span::raw(" ")]);
     }
     held.push(paint.span(version(ctx), ColourRole::Dim));
-    let indented = |mut spans: Vec<Span<'static>>| {
-        spans.insert(0, Span::raw("  "));
-        Line::from(spans)
-    };
+    let indented = |spans: Vec<Span<'static>>| [Span::raw("  ")].into_iter().chain(spans).collect();
     let badges = fit_badges(&badges(ctx, CardSize::Medium), room);
     let name = paint.span(paint.clip(&ctx.numbered_name(), room.saturating_sub(spans_width(&held))), role);
     [
@@ -193,32 +194,24 @@ pub(crate) fn summary_lines(
 }
 
 /// A replica in one line.
-pub(crate) fn summary_line(
-    paint: &Painter<'_>,
-    (ui, snapshot): (&Ui, &Snapshot),
-    node: NodeId,
-    width: u16,
-) -> Line<'static> {
-    const NAME: usize = 12;
-    let (ctx, width) = (CardContext { ui, snapshot, node }, usize::from(width));
-    let name = paint.clip(&ctx.replica().name, NAME);
-    let pad = " ".repeat(NAME.saturating_sub(name.width()));
+pub(crate) fn summary_line(paint: &Painter<'_>, ctx: CardContext<'_>, width: u16) -> Line<'static> {
+    let (name, width) = (paint.pad(&ctx.replica().name, 12), usize::from(width));
     let role = if ctx.is_selected() { ColourRole::Selected } else { ColourRole::Text };
-    let name = format!("{} {:>2} {name}{pad} ", paint.glyphs.mark(role), node.index() + 1);
+    let name = format!("{} {:>2} {name} ", paint.glyphs.mark(role), ctx.node.index() + 1);
     let mut spans = vec![paint.span(name, role)];
-    if snapshot.view.sides.len() > 1 {
+    if ctx.snapshot.view.sides.len() > 1 {
         spans.extend([partition(paint, ctx), Span::raw(" ")]);
     }
     let mut tail = vec![paint.span(format!("  {}", version(ctx)), ColourRole::Dim), Span::raw("  ")];
     tail.extend(state(paint, ctx, Verbosity::Long));
     // Badges take the room that the value leaves.
-    let used = spans_width(&spans) + spans_width(&tail) + spans_width(&value(paint, ctx, width));
+    let used = spans_width(&spans) + spans_width(&tail) + spans_width(&value_spans(paint, ctx, width));
     let badges = fit_badges(&badges(ctx, CardSize::Cell), width.saturating_sub(used + 2));
     if !badges.is_empty() {
         tail.push(paint.span(format!("  {badges}"), ColourRole::Advice));
     }
     let used = spans_width(&spans) + spans_width(&tail);
-    spans.extend(value(paint, ctx, width.saturating_sub(used).max(8)));
+    spans.extend(value_spans(paint, ctx, width.saturating_sub(used).max(8)));
     spans.extend(tail);
     Line::from(spans)
 }
@@ -232,13 +225,10 @@ pub(super) fn first_fitting(forms: Vec<String>, width: usize) -> Option<String> 
 pub(super) fn member_line(paint: &Painter<'_>, ctx: CardContext<'_>, width: usize) -> Option<Line<'static>> {
     let name = &ctx.replica().role_label.as_ref()?.name;
     let Some(member) = &ctx.replica().member else {
-        let Some((sql, text)) =
-            ctx.sql().and_then(|sql| Some((sql, first_fitting(sql.progress_forms(), width)?)))
-        else {
-            return Some(paint.span_line(name.to_string(), ColourRole::Title));
-        };
-        let is_primary = sql.view.role == SqlRole::Primary;
-        return Some(paint.span_line(text, if is_primary { ColourRole::Title } else { ColourRole::Text }));
+        let progress = ctx.sql().and_then(|sql| first_fitting(sql.progress_forms(), width));
+        let is_standby = progress.is_some() && ctx.sql().is_some_and(|sql| sql.view.role != SqlRole::Primary);
+        let role = if is_standby { ColourRole::Text } else { ColourRole::Title };
+        return Some(paint.span_line(progress.unwrap_or_else(|| name.to_string()), role));
     };
     let is_primary = member.role == MemberRole::Primary;
     let behind = match member.behind {
@@ -255,17 +245,13 @@ pub(super) fn member_line(paint: &Painter<'_>, ctx: CardContext<'_>, width: usiz
 
 /// `of ams, heard 1s ago`: the replica that it follows, and when that one last got a report from it. A SQL standby has its
 /// monitored lag, and its primary the standbys that confirm commits.
-pub(super) fn upstream_line(
-    paint: &Painter<'_>,
-    ctx: CardContext<'_>,
-    width: usize,
-) -> Option<Line<'static>> {
+pub(super) fn describe_upstream(paint: &Painter<'_>, ctx: CardContext<'_>, width: usize) -> Option<String> {
     if let Some(sql) = ctx.sql() {
         let text = first_fitting(sql.lag_forms(), width).or_else(|| sql.commit_rule())?;
-        return Some(paint.span_line(paint.clip(&text, width), ColourRole::Dim));
+        return Some(paint.clip(&text, width));
     }
     let member = ctx.replica().member.as_ref()?;
-    let text = match member.role {
+    Some(match member.role {
         MemberRole::Primary => format!("term {}", member.term),
         MemberRole::Replica { of: None } => format!("follows nobody, term {}", member.term),
         MemberRole::Replica { of: Some(of) } => {
@@ -280,6 +266,5 @@ pub(super) fn upstream_line(
             let of = format!("of {}", paint.clip(ctx.snapshot.replica_name(of), 9));
             if of.width() + state.width() <= width { of + &state } else { of }
         }
-    };
-    Some(paint.span_line(text, ColourRole::Dim))
+    })
 }

@@ -17,7 +17,7 @@ use crate::{
     sim::NodeStatus,
     terminal::paint::{ColourRole, Line, Painter, Position, Rect, Span, bold, cells},
     tui::{
-        cluster,
+        cluster::{CardContext, value_spans},
         outage_label::OutageLabel,
         panels::event_glyph,
         scale::{round_down, round_up},
@@ -34,14 +34,11 @@ pub(super) fn draw(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
         draw_lane(paint, ctx, *node, *row);
         draw_current_value(paint, ctx, *node, *row);
     }
-    for bar in &ctx.chart.bars {
-        draw_outage(paint, ctx, bar);
-    }
-    draw_partitions(paint, ctx);
+    draw_faults(paint, ctx);
     for (client, row) in &ctx.layout.clients {
-        let name = ctx.snapshot.view.clients.get(client.index()).map_or("?", |client| &client.name);
         let area = ctx.layout.label_area(*row);
-        let name = paint.clip(name, usize::from(area.width.saturating_sub(4)));
+        let name =
+            paint.clip(ctx.snapshot.view.names.client(*client), usize::from(area.width.saturating_sub(4)));
         let role = if *client == ctx.ui.selection.client { ColourRole::Title } else { ColourRole::Dim };
         paint.line(area, 0, &Line::from(vec![Span::raw("   "), paint.span(name, role)]));
     }
@@ -95,13 +92,13 @@ pub(crate) fn draw_label(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>, node
     let is_selected = node == ctx.ui.selection.replica;
     let number = if node.index() < 9 { (node.index() + 1).to_string() } else { " ".to_owned() };
     let name = paint.clip(ctx.snapshot.replica_name(node), usize::from(area.width.saturating_sub(4)));
-    let spans = vec![
-        paint
-            .span(if is_selected { paint.glyphs.mark(ColourRole::Selected) } else { " " }, ColourRole::Title),
-        paint.span(format!("{number} "), ColourRole::HintKey),
-        paint.span(name, if is_selected { ColourRole::Title } else { ColourRole::Text }),
-    ];
-    paint.line(area, 0, &Line::from(spans));
+    let (mark, role) = if is_selected {
+        (paint.glyphs.mark(ColourRole::Selected), ColourRole::Title)
+    } else {
+        (" ", ColourRole::Text)
+    };
+    let parts = [(mark, ColourRole::Title), (&format!("{number} "), ColourRole::HintKey), (&name, role)];
+    paint.line(area, 0, &paint.mixed_line(&parts));
 }
 
 /// A lane has the colour of the value that the replica showed at that time.
@@ -150,18 +147,22 @@ pub(crate) fn draw_current_value(paint: &mut Painter<'_>, ctx: &DiagramContext<'
         return;
     }
     let inner = Rect { x: area.x + 1, width: area.width - 1, ..area };
-    let value = cluster::value_spans(paint, (ctx.ui, ctx.snapshot), node, usize::from(inner.width));
-    paint.line(inner, 0, &Line::from(value));
+    let card = CardContext { ui: ctx.ui, snapshot: ctx.snapshot, node };
+    paint.line(inner, 0, &Line::from(value_spans(paint, card, inner.width.into())));
+}
+
+/// Outages on their lanes, and partitions above the lanes.
+pub(crate) fn draw_faults(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
+    ctx.chart.bars.iter().for_each(|bar| draw_outage(paint, ctx, bar));
+    draw_partitions(paint, ctx);
 }
 
 /// Marks on its lane when a replica was down or frozen.
-pub(crate) fn draw_outage(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>, bar: &FaultInterval) {
+fn draw_outage(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>, bar: &FaultInterval) {
     let Some((node, OutageLabel { role, word, .. })) = OutageLabel::of_interval(bar) else { return };
     let Some(row) = ctx.layout.row(node) else { return };
     let (first, last) = bar_columns(ctx, bar);
-    for x in first..=last {
-        paint.cell(Position::new(x, row), paint.glyphs.dot, paint.style(ColourRole::Dim));
-    }
+    paint.fill_row(first..=last, row, paint.glyphs.dot, paint.style(ColourRole::Dim));
     let area = Rect { x: first, y: row, width: last + 1 - first, height: 1 };
     let text = format!("{} {word}", paint.glyphs.mark(role));
     if text.width() <= usize::from(area.width) {
@@ -178,7 +179,7 @@ pub(crate) fn bar_columns(ctx: &DiagramContext<'_>, bar: &FaultInterval) -> (u16
 }
 
 /// Partitions above the lanes: their sides and their durations.
-pub(crate) fn draw_partitions(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
+fn draw_partitions(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
     let rows = ctx.layout.area.y..ctx.layout.area.y + ctx.layout.partition_rows;
     // Each row with its first free column.
     let mut free: Vec<(u16, u16)> = rows.map(|row| (row, 0)).collect();
@@ -188,9 +189,7 @@ pub(crate) fn draw_partitions(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>)
         // A partition without a free row is left out: the cluster view shows it.
         let Some((row, until)) = free.iter_mut().find(|(_, until)| *until <= first) else { continue };
         *until = last + 1;
-        for x in first..=last {
-            paint.mark_cell(Position::new(x, *row), ColourRole::Partition);
-        }
+        (first..=last).for_each(|x| paint.mark_cell(Position::new(x, *row), ColourRole::Partition));
         let text = format!(" {sides} ");
         if text.width() + 2 <= usize::from(last - first) {
             let area = Rect { x: first + 1, y: *row, width: last - first - 1, height: 1 };
@@ -209,13 +208,8 @@ fn draw_operation(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>, call: &Diag
     let relation = ctx.cone.map(|cone| cone.operation_relation(call));
     let later = call.asked.at > ctx.snapshot.view.position.at || relation == Some(CausalRelation::Concurrent);
     let line = paint.style(if later { ColourRole::Dim } else { ColourRole::Text });
-    for x in first..=last {
-        paint.cell(Position::new(x, row), paint.glyphs.line.0, line);
-    }
-    let letter = match call.what {
-        DiagramOperationKind::Read => "r",
-        DiagramOperationKind::Write => "w",
-    };
+    paint.fill_row(first..=last, row, paint.glyphs.line.0, line);
+    let letter = if matches!(call.what, DiagramOperationKind::Read) { "r" } else { "w" };
     paint.cell(Position::new(first, row), letter, bold(line));
     let Some(answer) = call.answered.as_ref().filter(|answer| answer.at.at <= ctx.chart.to) else { return };
     let value = answer.value.as_deref();
