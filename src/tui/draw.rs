@@ -60,16 +60,15 @@ pub fn draw(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Pos
 fn draw_body(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) {
     let area = paint.buffer.area;
     let mut rest = RemainingArea(area);
-    let hints = (ui.layer(), snapshot.clock);
     if let Some(history) = ui.history() {
         history.draw_above(paint, &mut rest);
-        ui.frame.hints = panels::draw_key_hints(paint, rest.take_bottom(1), hints);
+        panels::draw_key_hints(paint, rest.take_bottom(1), ui, snapshot);
         panels::draw_status_line(paint, rest.take_bottom(1), ui, snapshot);
         return draw_narrow(paint, rest.0, ui, snapshot);
     }
     panels::draw_header(paint, rest.take_top(1), ui, snapshot);
     if ui.fog != FogMode::Off {
-        ui.frame.hints = panels::draw_key_hints(paint, rest.take_bottom(1), hints);
+        panels::draw_key_hints(paint, rest.take_bottom(1), ui, snapshot);
         return fog::draw(paint, rest.0, ui, snapshot);
     }
     if ui.options.big == Toggle::On {
@@ -81,7 +80,7 @@ fn draw_body(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) {
         panels::draw_headline(paint, rest.take_top(1), snapshot);
     }
     if ui.export.is_none() {
-        ui.frame.hints = panels::draw_key_hints(paint, rest.take_bottom(1), hints);
+        panels::draw_key_hints(paint, rest.take_bottom(1), ui, snapshot);
     }
     panels::draw_status_line(paint, rest.take_bottom(1), ui, snapshot);
     if ui.view == View::Operations {
@@ -120,7 +119,7 @@ fn draw_lanes(paint: &mut Painter<'_>, rest: &mut RemainingArea, ui: &mut Ui, sn
 fn draw_big_mode(paint: &mut Painter<'_>, mut rest: RemainingArea, ui: &mut Ui, snapshot: &Snapshot) {
     let foot = rest.take_bottom(1);
     if ui.export.is_none() {
-        ui.frame.hints = panels::draw_help_hint(paint, foot, ui.layer());
+        panels::draw_help_hint(paint, foot, ui);
     }
     // A question covers no replica.
     rest.take_bottom(panels::question_rows(ui, foot.width));
@@ -152,8 +151,8 @@ fn draw_overlays(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) -> O
         panels::draw_watch_notice(paint, Rect { height, ..area }, notice);
     }
     let cursor = panels::draw_overlay(paint, Rect { height: area.height - 1, ..area }, ui, snapshot);
-    if let Some(problem) = ui.status.warnings.first().filter(|_| ui.export.is_none()) {
-        ui.frame.hints = panels::draw_warning(paint, RemainingArea(area).take_bottom(1), problem, ui.layer());
+    if ui.export.is_none() {
+        panels::draw_warning(paint, RemainingArea(area).take_bottom(1), ui);
     }
     let class = ui.class.state();
     if class.names == NameVisibility::Hidden {

@@ -5,11 +5,11 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::{
     check::Tally,
-    lab::{ClockState, EventCategory, EventLine, Snapshot, TimePrecision},
+    lab::{EventCategory, EventLine, Snapshot, TimePrecision},
     terminal::paint::{ColourRole, Line, Painter, Rect, Span, cells, wrap_words},
     tui::{
         outage_label,
-        registry::{self, Action, KeymapLayer},
+        registry::{self, Action},
         ui::{StatusLine, Ui},
     },
 };
@@ -56,71 +56,50 @@ fn tally_text(snapshot: &Snapshot, died: &str) -> String {
     format!("   reads {reads}{stale}  writes {writes}  failed {failed}{dropped}{branches}")
 }
 
-/// The key for help, which lists all others, at the right end.
-pub(crate) fn draw_help_hint(paint: &mut Painter<'_>, area: Rect, layer: KeymapLayer) -> Vec<(Rect, Action)> {
-    let bound = |action: &Action| registry::key_in(layer, *action).is_some();
-    let action = [Action::Help, Action::Close].into_iter().find(bound);
-    action.and_then(|action| draw_key_hint(paint, area, layer, action)).into_iter().collect()
+/// The key for help, which lists all others, at the right end. Returns the free columns left of it.
+pub(crate) fn draw_help_hint(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui) -> Option<u16> {
+    [Action::Help, Action::Close].into_iter().find_map(|action| draw_key_hint(paint, area, ui, action))
 }
 
-/// An error and the key that closes it, instead of all hints.
-pub(crate) fn draw_warning(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    problem: &str,
-    layer: KeymapLayer,
-) -> Vec<(Rect, Action)> {
-    paint.clear(area);
-    let hint = draw_key_hint(paint, area, layer, Action::Close);
-    let room = hint.map_or(area.width, |(hint, _)| hint.x - area.x);
+/// The oldest warning and the key that closes it, instead of all hints.
+pub(crate) fn draw_warning(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui) {
+    let Some(problem) = ui.status.warnings.first() else { return };
     let text = format!(" {} {problem}", paint.glyphs.mark(ColourRole::Error));
+    paint.clear(area);
+    ui.frame.hints.clear();
+    let room = draw_key_hint(paint, area, ui, Action::Close).unwrap_or(area.width);
     let text = paint.clip(&text, usize::from(room.saturating_sub(1)));
     paint.text(Rect { width: room, ..area }, 0, text, ColourRole::Error);
-    hint.into_iter().collect()
 }
 
-/// A key and its action, at the right end.
-fn draw_key_hint(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    layer: KeymapLayer,
-    action: Action,
-) -> Option<(Rect, Action)> {
-    let key = registry::key_in(layer, action)?;
-    let label = registry::entry(action).map_or("", |entry| entry.label);
-    let label = paint.span(format!(" {label} "), ColourRole::Dim);
-    let x = paint.line_right(area, 0, &Line::from(vec![paint.span(key, ColourRole::HintKey), label]));
-    Some((Rect { x: area.x + x, width: area.width - x, ..area }, action))
+/// A key and its action, at the right end. Returns the free columns left of it; `None` if the action has no key now.
+fn draw_key_hint(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, action: Action) -> Option<u16> {
+    let key = registry::key_in(ui.layer(), action)?;
+    let label = format!(" {} ", registry::entry(action)?.label);
+    let hint = paint.mixed_line(&[(&key, ColourRole::HintKey), (&label, ColourRole::Dim)]);
+    let x = paint.line_right(area, 0, &hint);
+    ui.frame.hints.push((Rect { x: area.x + x, width: area.width - x, ..area }, action));
+    Some(x)
 }
 
-/// As many keys as fit, the most useful first, and at the right end the key that lists all. Returns their positions for clicks.
-pub(crate) fn draw_key_hints(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    (layer, clock): (KeymapLayer, ClockState),
-) -> Vec<(Rect, Action)> {
-    let mut positions = draw_help_hint(paint, area, layer);
-    let room = positions.first().map_or(area.width, |(help, _)| (help.x - area.x).saturating_sub(2));
-    let area = Rect { width: room, ..area };
-    let mut spans = vec![Span::raw(" ")];
+/// As many keys as fit, the most useful first, and at the right end the key that lists all. Notes their positions for clicks.
+pub(crate) fn draw_key_hints(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
+    let room = draw_help_hint(paint, area, ui).map_or(area.width, |free| free.saturating_sub(2));
+    let (layer, help) = (ui.layer(), ui.frame.hints.first().map(|(_, action)| *action));
     let mut x: u16 = 1;
-    let help = positions.first().map(|(_, action)| *action);
     for entry in registry::hints(layer).filter(|entry| Some(entry.action) != help) {
         let Some(key) = registry::key_in(layer, entry.action) else { continue };
-        let resumes = entry.action == Action::PauseOrRun && clock == ClockState::Stopped;
-        let text = format!(" {}", if resumes { "run" } else { entry.label });
-        let width = cells(key.width() + text.width());
-        if x.saturating_add(width) > area.width {
+        let resumes = entry.action == Action::PauseOrRun && !snapshot.is_running();
+        let label = format!(" {}", if resumes { "run" } else { entry.label });
+        let hint = paint.mixed_line(&[(&key, ColourRole::HintKey), (&label, ColourRole::Dim)]);
+        let place = Rect { x: area.x + x, width: cells(hint.width()), ..area };
+        if x.saturating_add(place.width) > room {
             break;
         }
-        positions.push((Rect { x: area.x + x, width, ..area }, entry.action));
-        let key = paint.span(key, ColourRole::HintKey);
-        spans.extend([key, paint.span(text, ColourRole::Dim), Span::raw("  ")]);
-        x += width + 2;
+        paint.line(place, 0, &hint);
+        ui.frame.hints.push((place, entry.action));
+        x += place.width + 2;
     }
-    spans.pop();
-    paint.line(area, 0, &Line::from(spans));
-    positions
 }
 
 /// The heading. After scrolling it shows the number of newer events instead.
