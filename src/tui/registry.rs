@@ -18,8 +18,8 @@ pub fn lookup(layer: KeymapLayer, event: KeyEvent) -> Option<Action> {
     let press = KeyPress::of(event)?;
     let bound = TABLE.iter().find_map(|entry| {
         let bound = entry.keys.iter().filter(|(bound, _)| bound.contains(&layer));
-        let chord = bound.flat_map(|(_, chords)| *chords).find(|chord| chord.matches(press))?;
-        Some(entry.action.with_number(chord.offset_in_range(press)))
+        let offset = bound.flat_map(|(_, chords)| *chords).find_map(|chord| chord.offset_of(press))?;
+        Some(entry.action.with_number(offset))
     });
     bound.or_else(|| lookup(layer.fallback()?, event))
 }
@@ -50,16 +50,10 @@ pub fn named(name: &str) -> Option<Action> {
 /// The action of a key in a layer. The key is written as in the table: `w`, `Enter`, `Ctrl-R`, or `3` of a range.
 pub fn action_of_key(layer: KeymapLayer, key: &str) -> Option<Action> {
     let offset = |chord: &KeyChord| match *chord {
-        KeyChord::Range(first, last) => {
-            let letter = key.parse().ok().filter(|letter| (first..=last).contains(letter))?;
-            u8::try_from(u32::from(letter) - u32::from(first)).ok()
-        }
+        KeyChord::Range(..) => chord.offset_in_range(key.parse().ok()?),
         KeyChord::Key(_) | KeyChord::Control(_) => (chord.to_string() == key).then_some(0),
     };
-    TABLE.iter().find_map(|entry| {
-        let offset = entry.keys_in(layer).iter().find_map(offset)?;
-        Some(entry.action.with_number(offset))
-    })
+    TABLE.iter().find_map(|it| Some(it.action.with_number(it.keys_in(layer).iter().find_map(offset)?)))
 }
 
 /// An action's keys as text, in the first layers that bind it: `w`, `? F1`, `Ctrl-R`.

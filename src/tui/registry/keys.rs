@@ -18,24 +18,20 @@ pub enum KeyChord {
 }
 
 impl KeyChord {
-    /// The index of the pressed character in a range.
-    pub(super) fn offset_in_range(self, press: KeyPress) -> u8 {
-        match (self, press.typed_char()) {
-            (Self::Range(first, _), Some(character)) => {
-                u8::try_from(u32::from(character).saturating_sub(u32::from(first))).unwrap_or(u8::MAX)
-            }
-            _ => 0,
-        }
+    /// The index of a character in a range; `None` outside it, and for other chords.
+    pub(super) fn offset_in_range(self, character: char) -> Option<u8> {
+        let Self::Range(first, last) = self else { return None };
+        (first..=last).position(|it| it == character)?.try_into().ok()
     }
 
-    pub(super) fn matches(self, press: KeyPress) -> bool {
-        match self {
-            Self::Key(code) => press == KeyPress { code, modifiers: KeyModifiers::NONE },
-            Self::Control(letter) => {
-                press == KeyPress { code: KeyCode::Char(letter), modifiers: KeyModifiers::CONTROL }
-            }
-            Self::Range(first, last) => press.typed_char().is_some_and(|c| (first..=last).contains(&c)),
-        }
+    /// `None` if the press is another key. All but a range have the offset 0.
+    pub(super) fn offset_of(self, press: KeyPress) -> Option<u8> {
+        let (code, modifiers) = match self {
+            Self::Key(code) => (code, KeyModifiers::NONE),
+            Self::Control(letter) => (KeyCode::Char(letter), KeyModifiers::CONTROL),
+            Self::Range(..) => return self.offset_in_range(press.typed_char()?),
+        };
+        (press == KeyPress { code, modifiers }).then_some(0)
     }
 }
 
