@@ -108,14 +108,13 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
     let keys = keys_text(ui, &served);
     let footer = cells(wrap(&keys, beside.0.width).len());
     paint.paragraph((beside.take_bottom(footer), 0), 0, &keys, ColourRole::Dim);
-    draw_participants(paint, &mut beside, &served, ui, snapshot);
+    draw_participants(paint, &mut beside, ui, snapshot);
 }
 
 /// Draws text and takes the rows that it needs.
 fn draw_wrapped(paint: &mut Painter<'_>, rows: &mut RemainingArea, text: &str, role: ColourRole) {
     for line in wrap(text, rows.0.width.saturating_sub(1)) {
-        let row = rows.take_top(1);
-        paint.text(row, 0, line, role);
+        paint.text(rows.take_top(1), 0, line, role);
     }
 }
 
@@ -126,9 +125,11 @@ fn draw_address(paint: &mut Painter<'_>, rows: &mut RemainingArea, served: &Serv
     let room = rows.0.height.saturating_sub(MIN_ROWS_BELOW);
     let style = bold(paint.style(ColourRole::Text));
     let large = PixelSize::all(paint.glyphs).iter().find_map(|size| {
-        let mut lines = split_address(&address, *size, rows.0.width)?;
+        // An address is split after a dot or before the port.
+        let (host, port) = address.split_at(address.rfind(':')?);
+        let mut lines = size.wrap(host.split_inclusive(['.', ':']).chain([port]), "", rows.0.width)?;
         lines.extend(code.clone());
-        let fits = lines.iter().all(|line| size.width(line).is_some_and(|width| width <= rows.0.width));
+        let fits = lines.iter().all(|line| size.fits(line, rows.0.width));
         let height = u16::try_from(lines.len()).ok()? * (size.rows() + 1) - 1;
         (fits && height <= room).then_some((*size, lines))
     });
@@ -142,21 +143,6 @@ fn draw_address(paint: &mut Painter<'_>, rows: &mut RemainingArea, served: &Serv
         draw_large_text(paint, rows.take_top(size.rows()), size, &line, style);
         rows.take_top(1);
     }
-}
-
-/// Splits an address into lines that fit, after a dot or before the port.
-fn split_address(address: &str, pixel_size: PixelSize, width: u16) -> Option<Vec<String>> {
-    let mut lines = vec![String::new()];
-    let (host, port) = address.rsplit_once(':')?;
-    for part in host.split_inclusive(['.', ':']).map(str::to_owned).chain([format!(":{port}")]) {
-        let last = lines.last_mut()?;
-        if pixel_size.width(&format!("{last}{part}"))? <= width {
-            last.push_str(&part);
-        } else {
-            lines.push(part);
-        }
-    }
-    Some(lines)
 }
 
 fn keys_text(ui: &Ui, served: &ServerInfo) -> String {
@@ -181,11 +167,8 @@ fn places_text(class: &ClassState) -> String {
     let count = |kind| class.places().filter(|place| place.kind == kind).count();
     let (participants, sessions) = (count(PlaceKind::Participant), count(PlaceKind::Session));
     let joined = format!("{participants} {} joined", if participants == 1 { "has" } else { "have" });
-    let open = format!(
-        "{} {} open",
-        pluralize(sessions as u64, "session"),
-        if sessions == 1 { "is" } else { "are" }
-    );
+    let verb = if sessions == 1 { "is" } else { "are" };
+    let open = format!("{} {verb} open", pluralize(sessions as u64, "session"));
     match (participants, sessions) {
         (_, 0) => joined,
         (0, _) => open,
@@ -201,25 +184,15 @@ fn crowd_text(class: &ClassState) -> Option<String> {
 }
 
 /// The number of participants and sessions, and their names, the newest first. If there are none, hints.
-fn draw_participants(
-    paint: &mut Painter<'_>,
-    rows: &mut RemainingArea,
-    served: &ServerInfo,
-    ui: &Ui,
-    snapshot: &Snapshot,
-) {
+fn draw_participants(paint: &mut Painter<'_>, rows: &mut RemainingArea, ui: &Ui, snapshot: &Snapshot) {
     let class = ui.class.state();
     if class.is_full(&snapshot.view) {
-        draw_wrapped(
-            paint,
-            rows,
-            &format!("All {MAX_CLIENTS} places for clients are taken."),
-            ColourRole::Stale,
-        );
+        let text = format!("All {MAX_CLIENTS} places for clients are taken.");
+        draw_wrapped(paint, rows, &text, ColourRole::Stale);
     }
     let mut names: Vec<&str> = class.places().map(|place| place.name).collect();
     names.reverse();
-    if served.codes.is_none() {
+    if ui.options.server.as_ref().is_some_and(|served| served.codes.is_none()) {
         let preset = ui.preset.as_deref().unwrap_or("PRESET");
         let text =
             format!("Only this machine opens that. For phones begin with laggard --serve=lan {preset}");
