@@ -43,11 +43,8 @@ pub(crate) fn fit_qr_code(
     let fits = |module: (u16, u16), quiet: u16| {
         let (columns, halves) = ((width + 2 * quiet) * module.0, (width + 2 * quiet) * module.1);
         let rows = halves.div_ceil(2);
-        (columns + reserved_columns <= area.width && rows <= area.height).then_some(Rect {
-            width: columns,
-            height: rows,
-            ..area
-        })
+        let has_room = columns + reserved_columns <= area.width && rows <= area.height;
+        has_room.then_some(Rect { width: columns, height: rows, ..area })
     };
     let modules =
         if paint.glyphs == &ASCII { [(4, 4), (2, 2)].as_slice() } else { &[(3, 3), (2, 2), (1, 1)] };

@@ -48,14 +48,11 @@ impl Ui {
                 self.summary_page = SummaryPage::Shown;
                 Some(Ok(Vec::new()))
             }
-            (_, Some(_))
-                if matches!(registry::entry(action)?.group, ActionGroup::Program | ActionGroup::Move) =>
-            {
-                None
-            }
-            // The goal and the actions left come back in place of a hint.
             (_, Some(_)) => {
-                self.hint = 0;
+                if !matches!(registry::entry(action)?.group, ActionGroup::Program | ActionGroup::Move) {
+                    // The goal and the actions left come back in place of a hint.
+                    self.hint = 0;
+                }
                 None
             }
             _ => None,
@@ -171,14 +168,9 @@ impl Ui {
             _ => None,
         };
         if let Some(key) = snapshot.view.keys.get(snapshot.focus.index()) {
+            let (key, phones) = (Arc::clone(key), script.phones);
             let (is_paused, generation) = (!snapshot.is_running(), snapshot.run.generation());
-            self.class.show(ScreenSummary {
-                key: Arc::clone(key),
-                said,
-                is_paused,
-                phones: script.phones,
-                generation,
-            });
+            self.class.show(ScreenSummary { key, said, is_paused, phones, generation });
         }
         let asks = self.question.is_open() && matches!(script.said, Some(LessonPrompt::Question { .. }));
         match self.class.state().question.as_ref().map(|question| &question.answer) {

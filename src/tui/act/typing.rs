@@ -69,7 +69,7 @@ impl Ui {
         {
             return Ok(Vec::new());
         }
-        let keys = snapshot.view.keys.len();
+        let (keys, count) = (snapshot.view.keys.len(), snapshot.view.replicas.len());
         let step = match action {
             Action::Client
                 if snapshot.view.active_clients().nth(1).is_none() && !snapshot.scenario.has_no_clients() =>
@@ -84,28 +84,25 @@ impl Ui {
             Action::NextKey | Action::PreviousKey if keys < 2 => return Err(Refusal::SingleKey),
             Action::NextKey => 1,
             Action::PreviousKey => keys - 1,
-            _ => return self.select_replica_by(action, snapshot),
+            Action::Pick(number) if (1..=count).contains(&usize::from(number)) => {
+                return Ok(self.select_replica(usize::from(number) - 1));
+            }
+            Action::Pick(number) => return Err(Refusal::NoSuchReplica { count, number: number.into() }),
+            _ => return Ok(self.select_neighbour(action, snapshot)),
         };
         self.explanation.restart();
         self.selection.choose_key(KeyId::at((snapshot.focus.index() + step) % keys), snapshot);
         Ok(Vec::new())
     }
 
-    fn select_replica_by(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
+    fn select_neighbour(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
         let (count, index) = (snapshot.view.replicas.len(), self.selection.replica.index());
         let columns = self.frame.columns.max(1);
         let layout = self.options.layout;
-        if let Action::Pick(number) = action {
-            let number = usize::from(number);
-            let is_there = (1..=count).contains(&number);
-            return is_there
-                .then(|| self.select_replica(number - 1))
-                .ok_or(Refusal::NoSuchReplica { count, number });
-        }
         if layout != ClusterLayout::Grid
             && let Some(next) = self.frame.neighbour((index, count), action, layout)
         {
-            return Ok(self.select_replica(next));
+            return self.select_replica(next);
         }
         let next = match action {
             Action::Left => index.saturating_sub(1),
@@ -114,7 +111,7 @@ impl Ui {
             _ if index + columns < count => index + columns,
             _ => index,
         };
-        Ok(self.select_replica(next.min(count.saturating_sub(1))))
+        self.select_replica(next.min(count.saturating_sub(1)))
     }
 
     /// Closes the prompt or list and does what it was for. After a refusal it is open again.

@@ -90,19 +90,18 @@ impl StoryReplay {
 
 impl GameScreen {
     pub fn new(session: GameSession, file: ProgressFile, motion: Motion, class: Option<GameClass>) -> Self {
-        let (selected, replay, warning, output, choice_rows) = (None, None, None, None, Vec::new());
         let screen = Self {
             session,
             file,
             motion,
             class,
-            selected,
+            selected: None,
             typed: None,
             scroll: 0,
-            replay,
-            warning,
-            output,
-            choice_rows,
+            replay: None,
+            warning: None,
+            output: None,
+            choice_rows: Vec::new(),
         };
         screen.ask_class();
         screen
@@ -137,15 +136,19 @@ impl GameScreen {
     fn choose(&mut self, choice: GameChoice) {
         let from = self.session.choose(choice).filter(|_| self.motion == Motion::Full);
         self.replay = from.and_then(|from| StoryReplay::of(self.session.page().run?, from));
-        (self.output, self.warning) = self
-            .file
-            .save(&self.session.progress)
-            .map_or_else(|why| (None, Some(why)), |output| (output, None));
+        let saved = self.file.save(&self.session.progress);
+        (self.output, self.warning) = saved.map_or_else(|why| (None, Some(why)), |output| (output, None));
         if choice != GameChoice::Hint {
             (self.selected, self.scroll) = (None, 0);
             if self.replay.is_none() {
                 self.ask_class();
             }
+        }
+    }
+
+    fn choose_shortcut(&mut self, choice: GameChoice) {
+        if self.session.page().shortcuts.contains(&choice) {
+            self.choose(choice);
         }
     }
 
@@ -181,14 +184,7 @@ impl GameScreen {
             return true;
         }
         let typed = self.typed.take();
-        let page = self.session.page();
-        let (count, shortcuts) = (page.choices.len(), page.shortcuts);
-        let shortcut = match key.code {
-            KeyCode::Char('u') | KeyCode::Backspace => Some(GameChoice::Undo),
-            KeyCode::Char('h' | '?') => Some(GameChoice::Hint),
-            KeyCode::Esc => Some(GameChoice::Levels),
-            _ => None,
-        };
+        let count = self.session.page().choices.len();
         match key.code {
             KeyCode::Up => self.selected = Some((self.selection() + count - 1) % count),
             KeyCode::Down | KeyCode::Tab => self.selected = Some((self.selection() + 1) % count),
@@ -202,10 +198,10 @@ impl GameScreen {
                 self.typed = numbers.find(|number| (1..=count).contains(number));
                 self.selected = self.typed.map(|number| number - 1).or(self.selected);
             }
-            _ => shortcut
-                .into_iter()
-                .filter(|it| shortcuts.contains(it))
-                .for_each(|choice| self.choose(choice)),
+            KeyCode::Char('u') | KeyCode::Backspace => self.choose_shortcut(GameChoice::Undo),
+            KeyCode::Char('h' | '?') => self.choose_shortcut(GameChoice::Hint),
+            KeyCode::Esc => self.choose_shortcut(GameChoice::Levels),
+            _ => {}
         }
         true
     }

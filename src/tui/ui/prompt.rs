@@ -1,5 +1,7 @@
 //! A line being typed.
 
+use std::collections::BTreeSet;
+
 use crate::{
     lab::Snapshot,
     tui::{knobs::Knob, registry::Action},
@@ -106,9 +108,9 @@ impl Prompt {
             }
             Action::EraseAll => *self = Self::new(self.kind, String::new()),
             Action::ToFirst => self.cursor = 0,
-            Action::ToLast => self.move_cursor(isize::MAX),
-            Action::Left => self.move_cursor(-1),
-            Action::Right => self.move_cursor(1),
+            Action::ToLast => self.cursor = self.text.chars().count(),
+            Action::Left => self.cursor = self.cursor.saturating_sub(1),
+            Action::Right => self.cursor = (self.cursor + 1).min(self.text.chars().count()),
             _ => {}
         }
     }
@@ -116,7 +118,7 @@ impl Prompt {
     /// Completes the word before the cursor: a setting, or after `=` the name of a replica, client or key. The next call goes
     /// on to the next word that fits.
     pub(crate) fn complete(&mut self, snapshot: &Snapshot) {
-        let (_, word, _) = self.split_at_cursor();
+        let (before, word, _) = self.split_at_cursor();
         let replicas = || snapshot.view.replicas.iter().map(|replica| replica.name.to_string());
         let candidates: Vec<String> = match word.split_once('=') {
             Some(("at", _)) => replicas().map(|name| format!("at={name}")).collect(),
@@ -129,7 +131,6 @@ impl Prompt {
             }
             Some(_) => Vec::new(),
             None if matches!(self.kind, PromptKind::Until | PromptKind::Track) => {
-                let (before, ..) = self.split_at_cursor();
                 match before.split_whitespace().collect::<Vec<_>>().as_slice() {
                     [] => replicas().collect(),
                     [_] => ["holds", "lacks"].map(str::to_owned).to_vec(),
@@ -160,18 +161,11 @@ impl Prompt {
             *self = Self { kind: self.kind, text: format!("{before}{full}{after}"), cursor };
         }
     }
-
-    pub(crate) fn move_cursor(&mut self, by: isize) {
-        self.cursor = self.cursor.saturating_add_signed(by).min(self.text.chars().count());
-    }
 }
 
 /// Every value of the focused key that a replica holds.
 fn known_values(snapshot: &Snapshot) -> Vec<String> {
     let key = snapshot.focus;
     let held = snapshot.view.replicas.iter().flat_map(|replica| replica.held[key.index()].versions());
-    let mut values: Vec<String> = held.map(|version| version.value.to_string()).collect();
-    values.sort();
-    values.dedup();
-    values
+    held.map(|version| version.value.to_string()).collect::<BTreeSet<_>>().into_iter().collect()
 }

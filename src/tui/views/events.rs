@@ -21,10 +21,8 @@ pub(super) const VIEW: ViewDefinition = ViewDefinition {
     copy: |ui, snapshot| {
         let event = snapshot.events.get(ui.scroll)?;
         let key = event.cause.as_ref().map_or_else(String::new, |cause| format!(" [{cause}]"));
-        Some((
-            "the topmost event".into(),
-            format!("{} {}{key}", snapshot.time_precision().format(event.at.at), event.text),
-        ))
+        let time = snapshot.time_precision().format(event.at.at);
+        Some(("the topmost event".into(), format!("{time} {}{key}", event.text)))
     },
     ..ViewDefinition::DEFAULT
 };

@@ -99,11 +99,10 @@ pub(crate) fn status_word(snapshot: &Snapshot, node: NodeId) -> Option<(ColourRo
 
 /// Down, frozen, in conflict, fresh, or stale and by how much.
 pub(super) fn state(paint: &Painter<'_>, ctx: CardContext<'_>, verbosity: Verbosity) -> Vec<Span<'static>> {
-    use Verbosity::{Long, Short};
-    let (view, freshness) = (ctx.replica(), ctx.freshness());
-    let (role, text) = match (OutageLabel::of_replica(view), freshness, verbosity) {
-        (Some(away), _, Short) => (away.role, away.large.into()),
-        (Some(away), _, Long) => {
+    let (view, is_long) = (ctx.replica(), verbosity == Verbosity::Long);
+    let (role, text) = match (OutageLabel::of_replica(view), ctx.freshness()) {
+        (Some(away), _) if !is_long => (away.role, away.large.into()),
+        (Some(away), freshness) => {
             let behind = match freshness {
                 ReplicaFreshness::Fresh | ReplicaFreshness::Hidden => String::new(),
                 ReplicaFreshness::Stale(stale) => format!(" STALE -{}", stale.versions),
@@ -111,18 +110,16 @@ pub(super) fn state(paint: &Painter<'_>, ctx: CardContext<'_>, verbosity: Verbos
             };
             (away.role, format!("{}{}{behind}", away.large, describe_messages(view).0))
         }
-        (None, ReplicaFreshness::Hidden, _) => return Vec::new(),
+        (None, ReplicaFreshness::Hidden) => return Vec::new(),
         _ if !ctx.owns_key() => return Vec::new(),
-        (None, ReplicaFreshness::Fresh, _) => (ColourRole::Fresh, "fresh".into()),
-        (None, ReplicaFreshness::InConflict, Short) => (ColourRole::Diverged, "CONFLICT".into()),
-        (None, ReplicaFreshness::InConflict, Long) => (ColourRole::Diverged, "IN CONFLICT".into()),
-        (None, ReplicaFreshness::Stale(stale), Short) => {
-            (ColourRole::Stale, format!("STALE -{}", stale.versions))
-        }
-        (None, ReplicaFreshness::Stale(stale), Long) => {
+        (None, ReplicaFreshness::Fresh) => (ColourRole::Fresh, "fresh".into()),
+        (None, ReplicaFreshness::InConflict) if is_long => (ColourRole::Diverged, "IN CONFLICT".into()),
+        (None, ReplicaFreshness::InConflict) => (ColourRole::Diverged, "CONFLICT".into()),
+        (None, ReplicaFreshness::Stale(stale)) if is_long => {
             let behind = ctx.snapshot.view.position.at.since(stale.since);
             (ColourRole::Stale, format!("STALE -{} {behind}", stale.versions))
         }
+        (None, ReplicaFreshness::Stale(stale)) => (ColourRole::Stale, format!("STALE -{}", stale.versions)),
     };
     vec![paint.span(format!("{} {text}", paint.glyphs.mark(role)), role)]
 }

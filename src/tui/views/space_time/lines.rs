@@ -21,8 +21,7 @@ type BrailleDots = BTreeMap<(u16, u16), (u8, Style)>;
 
 pub(super) fn draw(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
     if ctx.layout.gap == 1 {
-        draw_arrivals(paint, ctx);
-        return;
+        return draw_arrivals(paint, ctx);
     }
     let mut dots = BrailleDots::new();
     let mut heads = Vec::new();
@@ -35,12 +34,8 @@ pub(super) fn draw(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
     for ((x, y), (bits, style)) in dots {
         let at = Position::new(x, y);
         if paint.buffer.cell(at).is_some_and(|cell| cell.symbol() == " ") {
-            let symbol = if paint.glyphs == &ASCII {
-                ascii(bits).to_owned()
-            } else {
-                char::from_u32(0x2800 + u32::from(bits)).unwrap_or(' ').to_string()
-            };
-            paint.cell(at, &symbol, style);
+            let braille = char::from_u32(0x2800 + u32::from(bits)).unwrap_or(' ').to_string();
+            paint.cell(at, if paint.glyphs == &ASCII { ascii(bits) } else { &braille }, style);
         }
     }
     for (at, glyph, style) in heads {
@@ -108,10 +103,8 @@ fn add_line(
     };
     let reached = arrow.ended.map_or_else(|| arrow.held.unwrap_or(ctx.known_until()), |(ended, _)| ended.at);
     // The user may have changed the time of arrival.
-    let arrives = match arrow.ended {
-        Some((ended, DeliveryOutcome::Delivered)) => ended.at,
-        Some((_, DeliveryOutcome::Dropped(_))) | None => arrow.arrives,
-    };
+    let is_delivered = matches!(arrow.ended, Some((_, DeliveryOutcome::Delivered)));
+    let arrives = if is_delivered { reached } else { arrow.arrives };
     let total = arrives.since(arrow.sent.at).0.max(1);
     let done = reached.since(arrow.sent.at).0.min(total);
     let half_column = |at| i32::from(layout.half_column(at));
@@ -119,8 +112,7 @@ fn add_line(
     let part = |length: i32| {
         i32::try_from(i128::from(length) * i128::from(done) / i128::from(total)).unwrap_or(length)
     };
-    let stops_early = !matches!(arrow.ended, Some((_, DeliveryOutcome::Delivered)));
-    let (x1, y1) = if stops_early { (x0 + part(x1 - x0), start + part(end - start)) } else { (x1, end) };
+    let (x1, y1) = if is_delivered { (x1, end) } else { (x0 + part(x1 - x0), start + part(end - start)) };
     let steps = (x1 - x0).abs().max((y1 - start).abs()).max(1);
     for step in 0..=steps {
         let (x, y) = (x0 + (x1 - x0) * step / steps, start + (y1 - start) * step / steps);
@@ -136,8 +128,7 @@ fn add_line(
     };
     // A message that is just crossing a lane has no head.
     let crosses = layout.nodes.iter().any(|(_, lane)| *lane == at.y);
-    let seen = arrow.ended.map_or(reached, |(ended, _)| ended.at) <= ctx.chart.to && !crosses;
-    seen.then_some((at, glyph, style))
+    (reached <= ctx.chart.to && !crosses).then_some((at, glyph, style))
 }
 
 /// `x` and `y` count dots.
