@@ -16,7 +16,6 @@ mod table;
 pub(super) use browser::{FILTER_BATCH, TableState};
 pub(super) use live::RunRows;
 pub(super) use row::{
-    CellStyle, FaultMark, FilterField, Interval, RowMark, RowSource, TableCell, TableColumn, TableRow,
-    truncated,
+    CellStyle, FaultMark, Interval, RowMark, RowSource, TableCell, TableColumn, TableRow, truncated,
 };
 pub(super) use table::{RowAreas, draw};

@@ -3,16 +3,17 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use unicode_width::UnicodeWidthStr;
+
 use crate::{
     check::{
         history::{History, HistoryOutcome, HistoryValue, ObjectAction, ObjectHistory, SourceLines},
         linear::{HistoryVerdict, ObjectVerdict, Witness},
     },
     histories::HistoryFormat,
-    terminal::paint::ColourRole,
+    terminal::paint::{ColourRole, cells},
     tui::operations::{
-        CellStyle, FaultMark, FilterField, Interval, RowMark, RowSource, TableCell, TableColumn, TableRow,
-        truncated,
+        CellStyle, FaultMark, Interval, RowMark, RowSource, TableCell, TableColumn, TableRow, truncated,
     },
 };
 
@@ -94,20 +95,14 @@ impl HistoryRows {
         if let Some(last) = self.operations.last() {
             lines = lines.max(width(&line_range(self.details(*last).lines)));
         }
-        let column = |title, min_width, max_width, drop_priority| TableColumn {
-            title,
-            min_width,
-            max_width,
-            drop_priority,
-        };
         let process = process.min(20);
         vec![
-            column("lines", lines.min(17), lines.min(17), 3),
-            column("process", process.min(7), process, 0),
-            column("key", key.min(6), key.min(24), 2),
-            column("operation", 14, what.min(70), 0),
-            column("outcome", 7, 7, 1),
-            column("verdict", 11, 12, 0),
+            TableColumn::new("lines", lines.min(17), lines.min(17), 3),
+            TableColumn::new("process", process.min(7), process, 0),
+            TableColumn::new("key", key.min(6), key.min(24), 2),
+            TableColumn::new("operation", 14, what.min(70), 0),
+            TableColumn::new("outcome", 7, 7, 1),
+            TableColumn::new("verdict", 11, 12, 0),
         ]
     }
 
@@ -116,14 +111,9 @@ impl HistoryRows {
             OperationIndex::OfObject { object, at } => {
                 let object = &self.imported.history.objects[object as usize];
                 let operation = &object.operations[at as usize];
-                let (argument, result) = match &operation.action {
-                    ObjectAction::Read(value) => (None, Some(truncated(value))),
-                    ObjectAction::Write(value) | ObjectAction::Add(value) | ObjectAction::Remove(value) => {
-                        (Some(truncated(value)), None)
-                    }
-                    ObjectAction::Cas(from, to) => (Some(truncated(&CasArguments(from, to))), None),
-                    ObjectAction::Append(text) => (Some(truncated(&format_args!("{text:?}"))), None),
-                };
+                let operand = Some(truncated(&ActionOperand(&operation.action)));
+                let is_read = matches!(operation.action, ObjectAction::Read(_));
+                let (argument, result) = if is_read { (None, operand) } else { (operand, None) };
                 let outcome =
                     if operation.returned.is_some() { HistoryOutcome::Ok } else { HistoryOutcome::Unknown };
                 OperationDetails {
@@ -194,13 +184,10 @@ impl HistoryRows {
     /// Marks the evidence of each violation.
     pub(super) fn mark(&mut self, judged: &HistoryVerdict) {
         for (object, verdict) in judged.verdicts.iter().enumerate() {
-            if let ObjectVerdict::Violated(Some(witness)) = verdict {
-                for at in &witness.operations {
-                    let mark = if *at == witness.culprit { RowMark::Violation } else { RowMark::Evidence };
-                    if let Some(row) = self.row_of(object, *at) {
-                        self.marks.insert(row, mark);
-                    }
-                }
+            let ObjectVerdict::Violated(Some(witness)) = verdict else { continue };
+            for at in &witness.operations {
+                let mark = if *at == witness.culprit { RowMark::Violation } else { RowMark::Evidence };
+                self.marks.extend(self.row_of(object, *at).map(|row| (row, mark)));
             }
         }
     }
@@ -224,12 +211,17 @@ fn narrow(at: usize) -> u32 {
     u32::try_from(at).unwrap_or(u32::MAX)
 }
 
-/// Expected and new value of a compare-and-set: `1 2`.
-struct CasArguments<'a>(&'a HistoryValue, &'a HistoryValue);
+/// The value that an action read or wrote. A compare-and-set has the expected and the new one: `1 2`.
+pub(super) struct ActionOperand<'a>(pub(super) &'a ObjectAction);
 
-impl fmt::Display for CasArguments<'_> {
+impl fmt::Display for ActionOperand<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.0, self.1)
+        use ObjectAction::{Add, Append, Cas, Read, Remove, Write};
+        match self.0 {
+            Read(value) | Write(value) | Add(value) | Remove(value) => write!(f, "{value}"),
+            Cas(from, to) => write!(f, "{from} {to}"),
+            Append(text) => write!(f, "{text:?}"),
+        }
     }
 }
 
@@ -268,25 +260,22 @@ impl RowSource for HistoryRows {
             HistoryOutcome::Fail => RowMark::Failed,
             HistoryOutcome::Ok | HistoryOutcome::Unknown => RowMark::Nothing,
         });
-        let (verdict, role) = match mark {
-            RowMark::Violation => ("BREAKS HERE", ColourRole::Error),
-            RowMark::Evidence => ("evidence", ColourRole::Stale),
-            RowMark::Failed => ("did nothing", ColourRole::Dim),
-            RowMark::Stale | RowMark::Nothing => ("", ColourRole::Text),
+        let verdict = match mark {
+            RowMark::Violation => "BREAKS HERE",
+            RowMark::Evidence => "evidence",
+            RowMark::Failed => "did nothing",
+            RowMark::Stale | RowMark::Nothing => "",
         };
         let mut what = plain(format!("{} ", truncated(&details.function)), ColourRole::Text);
         if let Some((lead, value)) = details.displayed_value() {
             what.push((lead.to_owned(), CellStyle::Plain(ColourRole::Dim)));
             what.push((value, CellStyle::Value));
         }
-        let (outcome, outcome_role) = (
-            details.outcome_name().to_owned(),
-            match details.outcome {
-                HistoryOutcome::Ok => ColourRole::Text,
-                HistoryOutcome::Fail => ColourRole::Dim,
-                HistoryOutcome::Unknown => ColourRole::Stale,
-            },
-        );
+        let outcome_role = match details.outcome {
+            HistoryOutcome::Ok => ColourRole::Text,
+            HistoryOutcome::Fail => ColourRole::Dim,
+            HistoryOutcome::Unknown => ColourRole::Stale,
+        };
         let key = details.key.map_or_else(String::new, |key| truncated(key));
         TableRow {
             cells: vec![
@@ -294,15 +283,13 @@ impl RowSource for HistoryRows {
                 plain(truncated(&details.process), ColourRole::Text),
                 plain(key.clone(), ColourRole::Text),
                 what,
-                plain(outcome.clone(), outcome_role),
-                plain(verdict.to_owned(), role),
+                plain(details.outcome_name().to_owned(), outcome_role),
+                plain(verdict.to_owned(), mark.role()),
             ],
-            fields: vec![
-                (FilterField::Client, details.process.to_owned()),
-                (FilterField::Key, key),
-                (FilterField::Kind, details.function.to_owned()),
-                (FilterField::Outcome, outcome),
-            ],
+            client: details.process.to_owned(),
+            key,
+            kind: details.function.to_owned(),
+            outcome: details.outcome_name(),
             interval: Interval { from: details.invoked, to: details.returned },
             mark,
         }
@@ -334,5 +321,5 @@ pub(super) fn line_range(lines: SourceLines) -> String {
 }
 
 fn width(text: &str) -> u16 {
-    u16::try_from(unicode_width::UnicodeWidthStr::width(text)).unwrap_or(u16::MAX)
+    cells(text.width())
 }

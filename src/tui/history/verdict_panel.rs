@@ -29,7 +29,7 @@ use crate::{
 };
 
 use super::{
-    rows::{HistoryRows, OperationDetails, OperationIndex, line_range},
+    rows::{ActionOperand, HistoryRows, OperationDetails, OperationIndex, line_range},
     viewer::HistoryViewer,
 };
 
@@ -127,7 +127,7 @@ impl HistoryViewer {
         let mut used = 6;
         let more = |left: usize| format!("  and {left} more: E");
         for (shown, object) in self.by_urgency().iter().take(MAX_KEYS).enumerate() {
-            let (sign, word) = verdict_label(self.verdict(*object), paint.glyphs);
+            let (sign, word, role) = verdict_label(self.verdict(*object), paint.glyphs);
             let ObjectHistory { key, .. } = &objects[*object];
             let key = paint.clip(&key.as_ref().map_or_else(|| "(none)".into(), |key| truncated(key)), 16);
             let text = format!(" {sign} {key} {word} ");
@@ -137,11 +137,6 @@ impl HistoryViewer {
                 break;
             }
             used += text.width();
-            let role = self.verdict(*object).map_or(ColourRole::Dim, |verdict| match verdict.overall() {
-                OverallVerdict::Holds => ColourRole::Fresh,
-                OverallVerdict::Violated => ColourRole::Error,
-                OverallVerdict::Unknown => ColourRole::Stale,
-            });
             spans.push(paint.span(text, role));
         }
         let left = objects.len() - (spans.len() - 1);
@@ -170,7 +165,7 @@ impl HistoryViewer {
     pub(crate) fn key_entries(&self, glyphs: &Glyphs) -> Vec<ListEntry> {
         let entry = |object: usize| {
             let verdict = self.verdict(object);
-            let (sign, word) = verdict_label(verdict, glyphs);
+            let (sign, word, _) = verdict_label(verdict, glyphs);
             let why = verdict.and_then(|verdict| verdict.reason(self.budget));
             let why = why.map_or_else(String::new, |why| format!(": {why}"));
             let ObjectHistory { key, operations } = &self.rows.imported.history.objects[object];
@@ -188,24 +183,25 @@ impl HistoryViewer {
     /// All keys, sorted by verdict: violated, unknown, holds.
     fn by_urgency(&self) -> Vec<usize> {
         let mut order: Vec<usize> = (0..self.rows.imported.history.objects.len()).collect();
-        order.sort_by_key(|object| {
-            self.verdict(*object).map_or(0, |verdict| match verdict.overall() {
-                OverallVerdict::Violated => 0,
-                OverallVerdict::Unknown => 1,
-                OverallVerdict::Holds => 2,
-            })
+        order.sort_by_key(|object| match self.verdict(*object).map(ObjectVerdict::overall) {
+            None | Some(OverallVerdict::Violated) => 0,
+            Some(OverallVerdict::Unknown) => 1,
+            Some(OverallVerdict::Holds) => 2,
         });
         order
     }
 }
 
-/// A glyph and a word.
-fn verdict_label(verdict: Option<&ObjectVerdict>, glyphs: &Glyphs) -> (&'static str, &'static str) {
+/// A glyph, a word and their colour.
+fn verdict_label(
+    verdict: Option<&ObjectVerdict>,
+    glyphs: &Glyphs,
+) -> (&'static str, &'static str, ColourRole) {
     match verdict.map(ObjectVerdict::overall) {
-        None => (glyphs.dot, "not judged yet"),
-        Some(OverallVerdict::Holds) => (glyphs.check_marks.0, "holds"),
-        Some(OverallVerdict::Violated) => (glyphs.check_marks.1, "violated"),
-        Some(OverallVerdict::Unknown) => ("?", "unknown"),
+        None => (glyphs.dot, "not judged yet", ColourRole::Dim),
+        Some(OverallVerdict::Holds) => (glyphs.check_marks.0, "holds", ColourRole::Fresh),
+        Some(OverallVerdict::Violated) => (glyphs.check_marks.1, "violated", ColourRole::Error),
+        Some(OverallVerdict::Unknown) => ("?", "unknown", ColourRole::Stale),
     }
 }
 
@@ -240,8 +236,7 @@ impl HistoryRows {
         let same = |object: &&ObjectHistory| object.key.as_ref() == details.key;
         let Some(object) = history.objects.iter().find(same) else { return String::new() };
         let overlaps = |operation: &&Operation| {
-            operation.invoked <= details.returned.unwrap_or(u64::MAX)
-                && operation.returned.is_none_or(|returned| returned >= details.invoked)
+            operation.returned.is_none_or(|returned| returned >= details.invoked)
                 && operation.lines != details.lines
         };
         // Operations are sorted by invocation: those after the end of this one do not overlap.
@@ -249,7 +244,9 @@ impl HistoryRows {
         let begun = object.operations.partition_point(|operation| operation.invoked <= end);
         let overlapping: Vec<&Operation> = object.operations[..begun].iter().filter(overlaps).collect();
         let name = |operation: &&Operation| {
-            let (what, process) = (truncated(&Invocation(operation)), truncated(&operation.process));
+            let what =
+                truncated(&format_args!("{} {}", operation.function, ActionOperand(&operation.action)));
+            let process = truncated(&operation.process);
             format!("{what} ({}, process {process})", line_range(operation.lines))
         };
         let named = join(overlapping.iter().take(MAX_NAMED).map(name), "; ");
@@ -258,26 +255,6 @@ impl HistoryRows {
             0 => format!("Concurrent with nothing{on_key}: its order to all others is fixed."),
             1..=MAX_NAMED => format!("Concurrent{on_key} with {named}."),
             count => format!("Concurrent{on_key} with {named}; and {} more.", count - MAX_NAMED),
-        }
-    }
-}
-
-/// Displays an operation without its outcome.
-struct Invocation<'a>(&'a Operation);
-
-impl std::fmt::Display for Invocation<'_> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        use crate::check::history::ObjectAction;
-        write!(f, "{} ", self.0.function)?;
-        match &self.0.action {
-            ObjectAction::Read(value)
-            | ObjectAction::Write(value)
-            | ObjectAction::Add(value)
-            | ObjectAction::Remove(value) => {
-                write!(f, "{value}")
-            }
-            ObjectAction::Cas(from, to) => write!(f, "{from} {to}"),
-            ObjectAction::Append(text) => write!(f, "{text:?}"),
         }
     }
 }

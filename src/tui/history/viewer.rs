@@ -33,14 +33,8 @@ pub(crate) type JumpResult = Result<(usize, String), String>;
 
 impl HistoryViewer {
     pub fn new(imported: ImportedHistory, budget: Budget) -> Self {
-        Self {
-            rows: HistoryRows::new(imported),
-            budget,
-            progress: Arc::default(),
-            verdicts: Arc::default(),
-            is_marked: false,
-            violation_index: 0,
-        }
+        let (rows, progress, verdicts) = (HistoryRows::new(imported), Arc::default(), Arc::default());
+        Self { rows, budget, progress, verdicts, is_marked: false, violation_index: 0 }
     }
 
     /// Judges in a thread of its own, and calls `then` at the end. The program does not wait for the thread when it ends.
@@ -100,13 +94,11 @@ impl HistoryViewer {
 
     /// The row of a key's violation, or of its first operation.
     pub(crate) fn find_key(&mut self, object: usize) -> Option<usize> {
-        match self.violated().iter().position(|violated| *violated == object) {
-            Some(violation) => {
-                self.violation_index = violation;
-                self.violation_row()
-            }
-            None => self.rows.row_of(object, 0),
-        }
+        let Some(violation) = self.violated().iter().position(|violated| *violated == object) else {
+            return self.rows.row_of(object, 0);
+        };
+        self.violation_index = violation;
+        self.violation_row()
     }
 
     /// From a row to the next violation (`by` = 1) or the one before. From other rows back to the current one.

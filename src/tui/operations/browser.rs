@@ -1,39 +1,24 @@
 //! The filter, the selection and the scroll position of the table. The selection is an operation's ID, so it stays when rows
 //! are added or forgotten. A row must match all words of the filter: `client:bob kind:read stale`.
 
-use super::row::{FilterField, RowSource, TableRow};
+use super::row::{RowSource, TableRow};
 
 /// Rows filtered at a time. Between two batches the screen draws and answers keys.
 pub(crate) const FILTER_BATCH: usize = 20_000;
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct TableState {
     /// An ID; `None`: always the newest.
     selected: Option<u64>,
     /// The first row of the last picture.
     top: usize,
-    /// The number of rows in the last picture.
-    page: usize,
+    /// The number of rows in the last picture; `None` before the first.
+    page: Option<usize>,
     filter_text: String,
-    filter: Filter,
     /// The IDs of the matching rows found so far.
     matching: Vec<u64>,
     /// The number of rows filtered so far.
     scanned: usize,
-}
-
-impl Default for TableState {
-    fn default() -> Self {
-        Self {
-            selected: None,
-            top: 0,
-            page: 10,
-            filter_text: String::new(),
-            filter: Filter::default(),
-            matching: Vec::new(),
-            scanned: 0,
-        }
-    }
 }
 
 impl TableState {
@@ -42,12 +27,11 @@ impl TableState {
     }
 
     pub(crate) fn is_filtered(&self) -> bool {
-        !self.filter.is_empty()
+        !self.filter_text.trim().is_empty()
     }
 
     pub(crate) fn set_filter(&mut self, typed: &str) {
         typed.clone_into(&mut self.filter_text);
-        self.filter = Filter::parse(typed);
         self.restart_filter();
     }
 
@@ -62,7 +46,8 @@ impl TableState {
             return false;
         }
         let end = source.count().min(self.scanned.saturating_add(limit));
-        let matching = (self.scanned..end).filter(|index| self.filter.matches(&source.row(*index)));
+        let filter = self.filter_text.to_lowercase();
+        let matching = (self.scanned..end).filter(|index| matches(&filter, &source.row(*index)));
         self.matching.extend(matching.map(|index| source.id(index)));
         self.scanned = end;
         end < source.count()
@@ -128,7 +113,7 @@ impl TableState {
     }
 
     pub(crate) fn move_pages(&mut self, source: &dyn RowSource, pages: isize) {
-        let page = isize::try_from(self.page.saturating_sub(1).max(1)).unwrap_or(1);
+        let page = isize::try_from(self.page.unwrap_or(10).saturating_sub(1).max(1)).unwrap_or(1);
         self.move_selection(source, page.saturating_mul(pages));
     }
 
@@ -140,7 +125,7 @@ impl TableState {
     /// Scrolls the table. Returns the rows to draw, with the selected one among them, if possible not at the edge.
     pub(super) fn window(&mut self, source: &dyn RowSource, rows: usize) -> std::ops::Range<usize> {
         let (count, at) = (self.count(source), self.selected_row(source));
-        self.page = rows;
+        self.page = Some(rows);
         let margin = usize::from(rows > 4);
         let highest = at.saturating_sub(margin);
         let lowest = (at + margin + 1).saturating_sub(rows);
@@ -163,54 +148,27 @@ fn index_of(source: &dyn RowSource, id: u64) -> usize {
     low
 }
 
-/// A parsed filter.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(super) struct Filter {
-    terms: Vec<(Option<FilterField>, String)>,
-}
-
-impl Filter {
-    pub(super) fn parse(typed: &str) -> Self {
-        let word = |word: &str| {
-            let word = word.to_lowercase();
-            let (field, rest) = match word.split_once(':') {
-                Some(("client" | "process" | "by" | "who", rest)) => (Some(FilterField::Client), rest),
-                Some(("key", rest)) => (Some(FilterField::Key), rest),
-                Some(("kind" | "op", rest)) => (Some(FilterField::Kind), rest),
-                Some(("outcome" | "result", rest)) => (Some(FilterField::Outcome), rest),
-                Some(_) | None => (None, &*word),
-            };
-            (field, rest.to_owned())
-        };
-        Self { terms: typed.split_whitespace().map(word).collect() }
-    }
-
-    pub(super) fn is_empty(&self) -> bool {
-        self.terms.is_empty()
-    }
-
-    /// A named field must begin with the word. A word without a field may be anywhere in a cell.
-    pub(super) fn matches(&self, row: &TableRow) -> bool {
-        self.terms.iter().all(|(field, word)| match field {
-            Some(field @ (FilterField::Client | FilterField::Kind | FilterField::Outcome)) => {
-                row.field(*field).to_lowercase().starts_with(word)
-            }
-            Some(FilterField::Key) => {
-                let key = row.field(FilterField::Key).to_lowercase();
-                key == *word || key.trim_matches('"').starts_with(word)
-            }
-            None => row.cells.iter().any(|cell| {
-                let text: String = cell.iter().map(|(text, _)| &**text).collect();
-                text.to_lowercase().contains(word)
-            }),
-        })
-    }
+/// `filter` is in lower case. A named field must begin with its word. A word without a field may be anywhere in a cell.
+fn matches(filter: &str, row: &TableRow) -> bool {
+    filter.split_whitespace().all(|word| match word.split_once(':') {
+        Some(("client" | "process" | "by" | "who", word)) => row.client.to_lowercase().starts_with(word),
+        Some(("kind" | "op", word)) => row.kind.to_lowercase().starts_with(word),
+        Some(("outcome" | "result", word)) => row.outcome.starts_with(word),
+        Some(("key", word)) => {
+            let key = row.key.to_lowercase();
+            key == word || key.trim_matches('"').starts_with(word)
+        }
+        Some(_) | None => row.cells.iter().any(|cell| {
+            let text: String = cell.iter().map(|(text, _)| &**text).collect();
+            text.to_lowercase().contains(word)
+        }),
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::{
-        super::row::{CellStyle, FaultMark, Interval, RowMark, TableColumn},
+        super::row::{CellStyle, FaultMark, TableColumn},
         *,
     };
     use crate::terminal::theme::ColourRole;
@@ -228,9 +186,7 @@ mod tests {
         fn row(&self, place: usize) -> TableRow {
             TableRow {
                 cells: vec![vec![(self.0[place].to_string(), CellStyle::Plain(ColourRole::Text))]],
-                fields: Vec::new(),
-                interval: Interval { from: 0, to: None },
-                mark: RowMark::Nothing,
+                ..TableRow::default()
             }
         }
         fn id(&self, place: usize) -> u64 {
@@ -301,21 +257,20 @@ mod tests {
         let plain = |text: &str| vec![(text.to_owned(), CellStyle::Plain(ColourRole::Text))];
         TableRow {
             cells: vec![plain("8-9"), plain("bob"), plain("read Blue"), plain("STALE by 1")],
-            fields: vec![
-                (FilterField::Client, "bob".into()),
-                (FilterField::Key, "\"cart\"".into()),
-                (FilterField::Kind, "read".into()),
-                (FilterField::Outcome, "ok".into()),
-            ],
-            interval: Interval { from: 0, to: None },
-            mark: RowMark::Nothing,
+            client: "bob".into(),
+            key: "\"cart\"".into(),
+            kind: "read".into(),
+            outcome: "ok",
+            ..TableRow::default()
         }
     }
 
     #[test]
     fn every_word_must_match_and_a_field_only_where_it_is_named() {
-        let passes = |typed: &str| Filter::parse(typed).matches(&row());
-        assert!(passes("") && Filter::parse("  ").is_empty());
+        let passes = |typed: &str| matches(&typed.to_lowercase(), &row());
+        let mut blank = TableState::default();
+        blank.set_filter("  ");
+        assert!(passes("") && !blank.is_filtered());
         for typed in
             ["blue", "stale", "BLUE Stale", "client:bob", "process:b kind:read key:cart", "outcome:ok"]
         {

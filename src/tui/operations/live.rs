@@ -1,6 +1,8 @@
 //! The operations of the run as rows of a table: the newest that the core keeps, each with what the core says of it, and one
 //! of them in sentences.
 
+use unicode_width::UnicodeWidthStr;
+
 use crate::{
     action::Command,
     base::SimTime,
@@ -14,66 +16,50 @@ use crate::{
         write_outcome_text,
     },
     sim::OperationOutcome,
-    terminal::theme::ColourRole::{self, Dim, Error, Fresh, Lost, Stale, Text},
+    terminal::{
+        paint::cells,
+        theme::ColourRole::{self, Dim, Error, Fresh, Lost, Stale, Text},
+    },
     tui::outage_label,
 };
 
 use super::row::{
-    CellStyle, FaultMark, FilterField, Interval, RowMark, RowSource, TableCell, TableColumn, TableRow,
-    truncated,
+    CellStyle, FaultMark, Interval, RowMark, RowSource, TableCell, TableColumn, TableRow, truncated,
 };
 
 /// Borrowed for one picture or one key.
 pub(crate) struct RunRows<'a> {
-    pub(super) snapshot: &'a Snapshot,
-    pub(super) wrongs: Wrongs,
+    snapshot: &'a Snapshot,
+    wrongs: Wrongs,
     columns: Vec<TableColumn>,
     precision: TimePrecision,
 }
 
 impl<'a> RunRows<'a> {
     pub(crate) fn of(snapshot: &'a Snapshot) -> Self {
-        let widest = |names: &mut dyn Iterator<Item = usize>| {
-            u16::try_from(names.max().unwrap_or(0)).unwrap_or(u16::MAX)
-        };
-        let width = |name: &str| unicode_width::UnicodeWidthStr::width(name);
-        let client = widest(&mut snapshot.view.clients.iter().map(|client| width(&client.name)));
+        let widest = |widths: &mut dyn Iterator<Item = usize>| cells(widths.max().unwrap_or(0));
+        let client = widest(&mut snapshot.view.clients.iter().map(|client| client.name.width()));
         let keys = &snapshot.view.keys;
-        let key = if keys.len() > 1 { widest(&mut keys.iter().map(|key| width(key))).max(3) } else { 0 };
+        let key = if keys.len() > 1 { widest(&mut keys.iter().map(|key| key.width())).max(3) } else { 0 };
         let kept = &snapshot.operations.operations;
         let level = widest(&mut kept.iter().map(|one| one.level.to_string().len())).clamp(5, 12);
         let precision = snapshot.time_precision();
-        let time =
-            widest(&mut kept.last().iter().map(|one| precision.format(one.invoked.at.at).len())).clamp(8, 14);
-        let columns = [
-            ("asked", time, time, 0),
-            ("client", client.clamp(6, 8), client.clamp(6, 16), 1),
-            ("key", key.min(6), key.min(20), 3),
-            ("operation", 14, 34, 0),
-            ("level", level.min(5), level, 5),
-            ("heard", 5, 5, 4),
-            ("verdict", 16, 34, 0),
+        let time = cells(kept.last().map_or(0, |one| precision.format(one.invoked.at.at).len())).clamp(8, 14);
+        let columns = vec![
+            TableColumn::new("asked", time, time, 0),
+            TableColumn::new("client", client.clamp(6, 8), client.clamp(6, 16), 1),
+            TableColumn::new("key", key.min(6), key.min(20), 3),
+            TableColumn::new("operation", 14, 34, 0),
+            TableColumn::new("level", level.min(5), level, 5),
+            TableColumn::new("heard", 5, 5, 4),
+            TableColumn::new("verdict", 16, 34, 0),
         ];
-        let column = |(title, min_width, max_width, drop_priority)| TableColumn {
-            title,
-            min_width,
-            max_width,
-            drop_priority,
-        };
         let wrongs = Wrongs::of(&snapshot.operations, snapshot.run.ledger().anomalies());
-        Self { snapshot, precision, wrongs, columns: columns.map(column).into() }
+        Self { snapshot, wrongs, columns, precision }
     }
 
     pub(crate) fn operation(&self, index: usize) -> Option<&'a RunOperation> {
         self.snapshot.operations.operations.get(index)
-    }
-
-    pub(super) fn key(&self, operation: &RunOperation) -> &'a str {
-        self.snapshot.view.names.key(operation.key)
-    }
-
-    pub(super) fn client(&self, operation: &RunOperation) -> &'a str {
-        self.snapshot.view.names.client(operation.client)
     }
 
     /// The verdict in a few words, and how it looks.
@@ -152,25 +138,26 @@ impl RowSource for RunRows<'_> {
             history::HistoryOutcome::Unknown if operation.answer.is_none() => "waiting",
             history::HistoryOutcome::Unknown => "unknown",
         };
-        let to = operation.returned.map(|returned| returned.at.at.0);
-        let interval = Interval { from: operation.invoked.at.at.0, to };
+        let names = &self.snapshot.view.names;
+        let (client, key) = (names.client(operation.client), names.key(operation.key));
         TableRow {
             cells: vec![
                 plain(format!("{:>8}", self.precision.format(operation.invoked.at.at)), Dim),
-                plain(truncated(&self.client(operation)), Text),
-                plain(truncated(&self.key(operation)), Text),
+                plain(truncated(&client), Text),
+                plain(truncated(&key), Text),
                 what,
                 plain(operation.level.to_string(), Dim),
                 plain(format!("{}/{}", operation.answered.len(), operation.asked.len()), Dim),
                 plain(verdict, role),
             ],
-            fields: vec![
-                (FilterField::Client, self.client(operation).to_owned()),
-                (FilterField::Key, self.key(operation).to_owned()),
-                (FilterField::Kind, operation.act.verb().to_owned()),
-                (FilterField::Outcome, outcome.to_owned()),
-            ],
-            interval,
+            client: client.to_owned(),
+            key: key.to_owned(),
+            kind: operation.act.verb().to_owned(),
+            outcome,
+            interval: Interval {
+                from: operation.invoked.at.at.0,
+                to: operation.returned.map(|it| it.at.at.0),
+            },
             mark,
         }
     }

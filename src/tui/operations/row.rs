@@ -32,12 +32,21 @@ pub(crate) struct TableColumn {
     pub(crate) drop_priority: u8,
 }
 
+impl TableColumn {
+    pub(crate) fn new(title: &'static str, min_width: u16, max_width: u16, drop_priority: u8) -> Self {
+        Self { title, min_width, max_width, drop_priority }
+    }
+}
+
 #[derive(Debug, Clone, Default)]
 pub(crate) struct TableRow {
     /// One for each column.
     pub(crate) cells: Vec<TableCell>,
-    /// For filters like `client:bob`.
-    pub(crate) fields: Vec<(FilterField, String)>,
+    /// This and the next three are for filters like `client:bob`.
+    pub(crate) client: String,
+    pub(crate) key: String,
+    pub(crate) kind: String,
+    pub(crate) outcome: &'static str,
     pub(crate) interval: Interval,
     pub(crate) mark: RowMark,
 }
@@ -50,14 +59,6 @@ pub(crate) enum CellStyle {
     Plain(ColourRole),
     /// In the value's colour, behind its shape.
     Value,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum FilterField {
-    Client,
-    Key,
-    Kind,
-    Outcome,
 }
 
 /// Both ends belong to it. `to` is `None` for an operation without an end.
@@ -120,19 +121,13 @@ impl fmt::Write for TruncatingWriter {
 }
 
 impl RowMark {
-    pub(super) fn role(self) -> ColourRole {
+    pub(crate) fn role(self) -> ColourRole {
         match self {
             Self::Violation => ColourRole::Error,
             Self::Evidence | Self::Stale => ColourRole::Stale,
             Self::Failed => ColourRole::Dim,
             Self::Nothing => ColourRole::Text,
         }
-    }
-}
-
-impl TableRow {
-    pub(super) fn field(&self, field: FilterField) -> &str {
-        self.fields.iter().find(|(named, _)| *named == field).map_or("", |(_, text)| text)
     }
 }
 

@@ -40,11 +40,12 @@ pub(crate) fn draw(
     let columns = source.columns();
     let room = if with_axis { (area.width * 2 / 3).min(area.width - MIN_AXIS_WIDTH) } else { area.width };
     let widths = column_widths(columns, room.saturating_sub(GUTTER));
-    let used = GUTTER + widths.iter().map(|width| if *width > 0 { width + 1 } else { 0 }).sum::<u16>();
+    let used = GUTTER + total_width(&widths);
     let has_faults = with_axis && area.height > 5 && !source.faults(0, u64::MAX).is_empty();
     let lead = 1 + u16::from(has_faults);
     let body = Rect { y: area.y + lead.min(area.height), height: area.height.saturating_sub(lead), ..area };
-    draw_titles(paint, area, columns, &widths);
+    let titles: Vec<_> = columns.iter().map(|it| paint.bold_span(it.title, ColourRole::Dim).into()).collect();
+    draw_cells(paint, area, &titles, &widths);
     let shown = table.window(source, usize::from(body.height));
     let selected_row = table.selected_row(source);
     let with_row = |shown| {
@@ -62,8 +63,9 @@ pub(crate) fn draw(
     let now = newest.map(|(_, _, row)| Interval { from: row.interval.from, to: None });
     let intervals = rows.iter().map(|(_, _, row)| row.interval).chain(now);
     let axis = with_axis.then(|| Axis::over(right, intervals, source.end()));
+    axis.iter().for_each(|axis| axis.draw_times(paint, source));
     let fault_columns =
-        axis.as_ref().map_or_else(Vec::new, |axis| draw_axis_marks(paint, axis, source, lead));
+        axis.filter(|_| has_faults).map(|it| it.draw_faults(paint, source)).unwrap_or_default();
     let mut drawn = Vec::new();
     for (y, (shown, index, row)) in (body.top()..body.bottom()).zip(&rows) {
         let line = Rect { y, height: 1, ..area };
@@ -85,18 +87,22 @@ pub(crate) fn draw(
     drawn
 }
 
+/// With a blank after each column.
+fn total_width(widths: &[u16]) -> u16 {
+    widths.iter().filter(|width| **width > 0).map(|width| width + 1).sum()
+}
+
 /// The widths of the columns in `room`. 0: the column is left out.
 fn column_widths(columns: &[TableColumn], room: u16) -> Vec<u16> {
     let mut widths: Vec<u16> =
         columns.iter().map(|column| if column.max_width > 0 { column.min_width } else { 0 }).collect();
-    let used = |widths: &[u16]| widths.iter().filter(|width| **width > 0).map(|width| width + 1).sum::<u16>();
-    while used(&widths) > room {
+    while total_width(&widths) > room {
         let spare =
             columns.iter().enumerate().filter(|(at, column)| widths[*at] > 0 && column.drop_priority > 0);
         let Some((at, _)) = spare.max_by_key(|(_, column)| column.drop_priority) else { break };
         widths[at] = 0;
     }
-    let mut free = room.saturating_sub(used(&widths));
+    let mut free = room.saturating_sub(total_width(&widths));
     // Each column grows by one cell in turn, so that short columns get all they need.
     loop {
         let before = free;
@@ -112,11 +118,11 @@ fn column_widths(columns: &[TableColumn], room: u16) -> Vec<u16> {
     }
 }
 
-fn draw_titles(paint: &mut Painter<'_>, area: Rect, columns: &[TableColumn], widths: &[u16]) {
-    let mut x = area.x + GUTTER;
-    for (column, width) in columns.iter().zip(widths).filter(|(_, width)| **width > 0) {
-        let title = Line::from(paint.bold_span(column.title, ColourRole::Dim));
-        paint.line(within(area, x, area.y, *width), 0, &title);
+/// Draws a text in each column of the first line of `row`.
+fn draw_cells(paint: &mut Painter<'_>, row: Rect, texts: &[Line<'_>], widths: &[u16]) {
+    let mut x = row.x + GUTTER;
+    for (text, width) in texts.iter().zip(widths).filter(|(_, width)| **width > 0) {
+        paint.line(Rect { x, width: *width, height: 1, ..row }.intersection(row), 0, text);
         x += width + 1;
     }
 }
@@ -129,66 +135,21 @@ fn draw_row(paint: &mut Painter<'_>, line: Rect, row: &TableRow, widths: &[u16])
         RowMark::Failed => paint.glyphs.dot,
         RowMark::Nothing => " ",
     };
-    paint.text(within(line, line.x + 1, line.y, 1), 0, mark, row.mark.role());
-    let mut x = line.x + GUTTER;
-    for (cell, width) in row.cells.iter().zip(widths).filter(|(_, width)| **width > 0) {
-        let text = cell_line(paint, cell);
-        paint.line(within(line, x, line.y, *width), 0, &text);
-        x += width + 1;
-    }
+    paint.text(Rect { x: line.x + 1, width: 1, ..line }.intersection(line), 0, mark, row.mark.role());
+    let texts: Vec<_> = row.cells.iter().map(|cell| cell_line(paint, cell)).collect();
+    draw_cells(paint, line, &texts, widths);
 }
 
 fn cell_line(paint: &Painter<'_>, cell: &TableCell) -> Line<'static> {
-    let mut spans = Vec::new();
-    for (text, style) in cell {
-        match style {
-            CellStyle::Plain(role) => spans.push(paint.span(text.clone(), *role)),
-            CellStyle::Value => {
-                // A quoted value has the colour of the value without quotes.
-                let value = text.trim_matches('"');
-                spans.push(Span::styled(format!("{} {text}", paint.shape(value)), paint.theme.value(value)));
-            }
+    let span = |(text, style): &(String, CellStyle)| match style {
+        CellStyle::Plain(role) => paint.span(text, *role),
+        CellStyle::Value => {
+            // A quoted value has the colour of the value without quotes.
+            let value = text.trim_matches('"');
+            Span::styled(format!("{} {text}", paint.shape(value)), paint.theme.value(value))
         }
-    }
-    Line::from(spans)
-}
-
-/// Part of a row, within it.
-fn within(line: Rect, x: u16, y: u16, width: u16) -> Rect {
-    Rect { x, y, width, height: 1 }.intersection(Rect { y, height: 1, ..line })
-}
-
-/// Draws the times at the ends of the axis, and faults below them. Returns the columns of the faults.
-fn draw_axis_marks(
-    paint: &mut Painter<'_>,
-    axis: &Axis,
-    source: &dyn RowSource,
-    rows: u16,
-) -> Vec<(u16, ColourRole)> {
-    let top = Rect { height: 1, ..axis.area };
-    let style = bold(paint.style(ColourRole::Dim));
-    match (source.time_label(axis.from), source.time_label(axis.to)) {
-        (Some(from), Some(to)) => {
-            let to = if from == to { String::new() } else { to };
-            paint.line_right(top, 0, &Line::styled(to, style));
-            paint.line(top, 0, &Line::styled(from, style));
-        }
-        _ => paint.line(top, 0, &Line::styled(format!("time {}", paint.glyphs.arrows[1]), style)),
-    }
-    let mut columns: Vec<(u16, ColourRole)> = Vec::new();
-    if rows > 1 {
-        for fault in source.faults(axis.from, axis.to) {
-            if let Some(mut x) = axis.column(fault.at) {
-                // Simultaneous faults stand side by side if there is room.
-                while x + 1 < axis.area.right() && columns.iter().any(|(taken, _)| *taken == x) {
-                    x += 1;
-                }
-                paint.mark_cell(Position::new(x, axis.area.y + 1), fault.role);
-                columns.push((x, fault.role));
-            }
-        }
-    }
-    columns
+    };
+    cell.iter().map(span).collect()
 }
 
 /// A time axis, with the times at both ends.
@@ -221,6 +182,34 @@ impl Axis {
         Some(self.area.x + u16::try_from(cell).unwrap_or(self.area.width - 1))
     }
 
+    /// Draws the times at both ends.
+    fn draw_times(&self, paint: &mut Painter<'_>, source: &dyn RowSource) {
+        let style = bold(paint.style(ColourRole::Dim));
+        match (source.time_label(self.from), source.time_label(self.to)) {
+            (Some(from), Some(to)) => {
+                let to = if from == to { String::new() } else { to };
+                paint.line_right(self.area, 0, &Line::styled(to, style));
+                paint.line(self.area, 0, &Line::styled(from, style));
+            }
+            _ => paint.line(self.area, 0, &Line::styled(format!("time {}", paint.glyphs.arrows[1]), style)),
+        }
+    }
+
+    /// Draws the faults below the times. Returns their columns.
+    fn draw_faults(&self, paint: &mut Painter<'_>, source: &dyn RowSource) -> Vec<(u16, ColourRole)> {
+        let mut columns: Vec<(u16, ColourRole)> = Vec::new();
+        for fault in source.faults(self.from, self.to) {
+            let Some(mut x) = self.column(fault.at) else { continue };
+            // Simultaneous faults stand side by side if there is room.
+            while x + 1 < self.area.right() && columns.iter().any(|(taken, _)| *taken == x) {
+                x += 1;
+            }
+            paint.mark_cell(Position::new(x, self.area.y + 1), fault.role);
+            columns.push((x, fault.role));
+        }
+        columns
+    }
+
     /// Draws an interval in a row.
     fn draw_interval(&self, paint: &mut Painter<'_>, y: u16, row: &TableRow, role: ColourRole) {
         let is_heavy = matches!(row.mark, RowMark::Stale | RowMark::Evidence | RowMark::Violation);
@@ -247,12 +236,7 @@ mod tests {
 
     #[test]
     fn where_it_is_narrow_columns_go_and_where_it_is_wide_they_grow() {
-        let column = |least, most, spare| TableColumn {
-            title: "",
-            min_width: least,
-            max_width: most,
-            drop_priority: spare,
-        };
+        let column = |least, most, spare| TableColumn::new("", least, most, spare);
         let columns = [column(8, 8, 0), column(6, 12, 2), column(4, 20, 1), column(10, 60, 0)];
         assert_eq!(column_widths(&columns, 32), [8, 6, 4, 10]);
         assert_eq!(column_widths(&columns, 31), [8, 0, 7, 13]);

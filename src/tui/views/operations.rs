@@ -135,14 +135,12 @@ impl Ui {
             }
             _ => return None,
         };
-        match jump {
-            Ok((row, status)) => {
-                table.select(&imported.rows, row);
-                self.status.show(status);
-            }
-            Err(why) => self.status.refuse(why),
-        }
-        Some(Vec::new())
+        let (row, status) = match jump {
+            Ok(found) => found,
+            Err(why) => return Some(self.refuse_action(why)),
+        };
+        table.select(&imported.rows, row);
+        Some(self.done(status))
     }
 
     /// Selects a key of an imported history.
