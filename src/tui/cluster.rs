@@ -27,7 +27,7 @@ pub(super) use card::{
 };
 pub(super) use card_layout::CardLayout;
 use card_layout::{CardSize, LayoutGeometry, ZoneBox};
-pub(super) use motion::{index_on_path, label as message_label, priority as message_priority};
+pub(super) use motion::{by_priority, has_arrived, index_on_path, label as message_label};
 
 /// Draws the cluster. Returns its layout.
 pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> CardLayout {

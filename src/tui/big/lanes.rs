@@ -3,9 +3,9 @@
 use crate::{
     base::NodeId,
     lab::Snapshot,
-    sim::{DropReason, MessageView},
+    sim::MessageView,
     terminal::paint::{ColourRole, Line, Painter, Position, Rect},
-    tui::cluster::{index_on_path, message_label, message_priority},
+    tui::cluster::{by_priority, has_arrived, index_on_path, message_label},
 };
 use ratatui::style::Modifier;
 
@@ -26,10 +26,8 @@ pub(super) struct MessageLanes<'a> {
 
 impl MessageLanes<'_> {
     pub(super) fn draw(&self, paint: &mut Painter<'_>, snapshot: &Snapshot) {
-        let mut messages: Vec<&MessageView> = snapshot.view.messages.iter().collect();
-        messages.sort_by_key(|message| message_priority(message));
         let mut parcels: Vec<(Rect, &MessageView)> = Vec::new();
-        for message in messages {
+        for message in by_priority(&snapshot.view.messages) {
             let is_stopped = message.is_blocked() || message.is_lost();
             let whole = self.rows_between(message.from, message.to);
             let rows = if is_stopped { self.until_stopped(&whole) } else { &whole };
@@ -45,9 +43,7 @@ impl MessageLanes<'_> {
         }
         for dropped in &*snapshot.dropped_messages {
             let whole = self.rows_between(dropped.from, dropped.to);
-            let arrived =
-                matches!(dropped.reason, DropReason::Down | DropReason::InboxFull | DropReason::Expired);
-            if let Some(row) = if arrived { &whole } else { self.until_stopped(&whole) }.last() {
+            if let Some(row) = if has_arrived(dropped) { &whole } else { self.until_stopped(&whole) }.last() {
                 let place = self.parcel(dropped.to, 0, *row);
                 paint.mark_cell(Position::new(place.x + place.width / 2, *row), ColourRole::Lost);
             }

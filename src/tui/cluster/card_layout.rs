@@ -72,10 +72,9 @@ impl ZoneBox {
         self.area.contains(cell) && !inside(self.area).contains(cell)
     }
 
-    /// Row and column of a member within the box.
-    pub(super) fn row_and_column(&self, node: usize) -> Option<(usize, usize)> {
-        let at = self.members.iter().position(|member| *member == node)?;
-        Some((at / self.columns, at % self.columns))
+    /// The column of a member within the box.
+    pub(super) fn column_of(&self, node: usize) -> Option<usize> {
+        Some(self.members.iter().position(|member| *member == node)? % self.columns)
     }
 }
 
@@ -137,10 +136,6 @@ impl PathQuery {
         let (start, goal) = (*layout.cards.get(from)?, *layout.cards.get(to)?);
         Some(Self { area: layout.area, start, goal, obstacles: layout.cards.clone() })
     }
-
-    pub(super) fn within(self, area: Rect) -> Self {
-        Self { area: self.area.intersection(area), ..self }
-    }
 }
 
 /// The shortest path around obstacles and partitions, by breadth-first search.
@@ -173,7 +168,10 @@ pub(super) fn detour(query: &PathQuery, partitions: &[Position]) -> Option<Vec<P
         let sides = [(x.wrapping_sub(1), y), (x + 1, y), (x, y.wrapping_sub(1)), (x, y + 1)];
         for next in sides.into_iter().map(Position::from) {
             if goal.contains(next) {
-                return Some(reconstruct_path(cell, |cell| came_from[index(cell)]));
+                let before = |cell: &Position| came_from[index(*cell)].filter(|before| before != cell);
+                let mut path: Vec<Position> = std::iter::successors(Some(cell), before).collect();
+                path.reverse();
+                return Some(path);
             }
             if area.contains(next) && came_from[index(next)].is_none() {
                 came_from[index(next)] = Some(cell);
@@ -182,16 +180,6 @@ pub(super) fn detour(query: &PathQuery, partitions: &[Position]) -> Option<Vec<P
         }
     }
     None
-}
-
-fn reconstruct_path(mut cell: Position, came_from: impl Fn(Position) -> Option<Position>) -> Vec<Position> {
-    let mut path = vec![cell];
-    while let Some(before) = came_from(cell).filter(|before| *before != cell) {
-        path.push(before);
-        cell = before;
-    }
-    path.reverse();
-    path
 }
 
 /// Every cell from corner to corner.

@@ -1,12 +1,12 @@
 //! Network partitions and messages in the streets between the cards, and the routes of messages in rows: straight across to a
 //! neighbour, else out into the street, along it, and in again. No route runs under a card.
 
-use std::collections::BTreeSet;
+use std::{cmp::Ordering, collections::BTreeSet};
 
 use crate::{
     base::NodeId,
     data::KeyState,
-    lab::Snapshot,
+    lab::{DroppedMessage, Snapshot},
     net::PartitionShape,
     protocol::MessageKind,
     sim::{DropReason, MessageView},
@@ -88,16 +88,12 @@ impl Streets<'_> {
         }
         for drop in &*self.snapshot.dropped_messages {
             let path = route(self.layout, drop.from.index(), drop.to.index());
-            let arrived =
-                matches!(drop.reason, DropReason::Down | DropReason::InboxFull | DropReason::Expired);
-            let length = if arrived { path.len() } else { self.blocked_length(&path) };
+            let length = if has_arrived(drop) { path.len() } else { self.blocked_length(&path) };
             if let Some(cell) = path.get(length.saturating_sub(1)) {
                 paint.mark_cell(*cell, ColourRole::Lost);
             }
         }
-        let mut messages: Vec<&MessageView> = messages.iter().collect();
-        messages.sort_by_key(|message| priority(message));
-        for message in messages {
+        for message in by_priority(messages) {
             self.draw_message(paint, message);
         }
     }
@@ -113,8 +109,8 @@ impl Streets<'_> {
             LayoutGeometry::Zones(boxes) => zones::path_query(self.layout, boxes, (from, to)),
             LayoutGeometry::Rows | LayoutGeometry::Ring(_) => PathQuery::between(self.layout, from, to),
         };
-        let around = query.and_then(|query| detour(&query.within(paint.buffer.area), &self.partitions));
-        around.unwrap_or(straight)
+        let query = query.map(|it| PathQuery { area: it.area.intersection(paint.buffer.area), ..it });
+        query.and_then(|query| detour(&query, &self.partitions)).unwrap_or(straight)
     }
 
     /// The part of its path that a message covers before it is dropped: up to the partition, else half of it.
@@ -188,22 +184,24 @@ pub(crate) fn index_on_path(message: &MessageView, length: usize, snapshot: &Sna
 }
 
 /// Labels are drawn in this order, while there is room: clients' writes, requests and answers, gossip.
-pub(crate) fn priority(message: &MessageView) -> (bool, bool) {
-    (message.kind.is_gossip(), message.carries.is_none())
+pub(crate) fn by_priority(messages: &[MessageView]) -> Vec<&MessageView> {
+    let mut messages: Vec<&MessageView> = messages.iter().collect();
+    messages.sort_by_key(|message| (message.kind.is_gossip(), message.carries.is_none()));
+    messages
+}
+
+/// True if the message was dropped at its receiver, and not on its way.
+pub(crate) fn has_arrived(message: &DroppedMessage) -> bool {
+    matches!(message.reason, DropReason::Down | DropReason::InboxFull | DropReason::Expired)
 }
 
 fn arrow(paint: &Painter<'_>, from: Position, to: Position) -> &'static str {
     let [left, right, up, down] = paint.glyphs.arrows;
-    match to.x.cmp(&from.x) {
-        std::cmp::Ordering::Less => left,
-        std::cmp::Ordering::Greater => right,
-        std::cmp::Ordering::Equal => {
-            if to.y < from.y {
-                up
-            } else {
-                down
-            }
-        }
+    match (to.x.cmp(&from.x), to.y < from.y) {
+        (Ordering::Less, _) => left,
+        (Ordering::Greater, _) => right,
+        (Ordering::Equal, true) => up,
+        (Ordering::Equal, false) => down,
     }
 }
 

@@ -42,13 +42,9 @@ pub(super) fn layout(count: usize, area: Rect) -> Option<CardLayout> {
 fn fit(count: usize, area: Rect, dimensions: &CardDimensions) -> Option<CardLayout> {
     let &CardDimensions { size, card: (width, height), gap } = dimensions;
     let free = (area.width.checked_sub(width)?, area.height.checked_sub(height)?);
-    let ellipse = Ellipse {
-        centre: (
-            f64::from(area.x) + f64::from(area.width) / 2.0,
-            f64::from(area.y) + f64::from(area.height) / 2.0,
-        ),
-        radii: (f64::from(free.0) / 2.0, f64::from(free.1) / 2.0),
-    };
+    let middle = |start: u16, length: u16| f64::from(start) + f64::from(length) / 2.0;
+    let centre = (middle(area.x, area.width), middle(area.y, area.height));
+    let ellipse = Ellipse { centre, radii: (f64::from(free.0) / 2.0, f64::from(free.1) / 2.0) };
     let card = |(x, y): (f64, f64)| {
         let left = to_cell(x - f64::from(width) / 2.0).clamp(area.x, area.x + free.0);
         let top = to_cell(y - f64::from(height) / 2.0).clamp(area.y, area.y + free.1);
@@ -65,22 +61,18 @@ fn fit(count: usize, area: Rect, dimensions: &CardDimensions) -> Option<CardLayo
 }
 
 impl Ellipse {
-    /// The point at an angle, clockwise from the top.
-    fn at(self, angle: f64) -> (f64, f64) {
-        let (sin, cos) = libm::sincos(angle - FRAC_PI_2);
-        (self.centre.0 + self.radii.0 * cos, self.centre.1 + self.radii.1 * sin)
+    /// The corners of its polygon, clockwise from the top.
+    fn corners(self) -> impl Iterator<Item = (f64, f64)> {
+        (0..CORNERS).map(move |step| {
+            let (sin, cos) = libm::sincos(TAU * f64::from(step) / f64::from(CORNERS) - FRAC_PI_2);
+            (self.centre.0 + self.radii.0 * cos, self.centre.1 + self.radii.1 * sin)
+        })
     }
 
     /// All its cells, clockwise from the top.
     pub(super) fn line(self) -> Vec<Position> {
-        let mut cells: Vec<Position> = Vec::new();
-        for step in 0..CORNERS {
-            let (x, y) = self.at(TAU * f64::from(step) / f64::from(CORNERS));
-            let here = Position::new(to_cell(x), to_cell(y));
-            if cells.last() != Some(&here) {
-                cells.push(here);
-            }
-        }
+        let mut cells: Vec<_> = self.corners().map(|(x, y)| Position::new(to_cell(x), to_cell(y))).collect();
+        cells.dedup();
         cells
     }
 
@@ -88,8 +80,7 @@ impl Ellipse {
     /// across is as far as one card's height down. Returns fewer points if cards would touch.
     fn spread(self, count: usize, CardDimensions { card, gap, .. }: &CardDimensions) -> Vec<(f64, f64)> {
         let unit = (f64::from(card.0 + gap.0), f64::from(card.1 + gap.1));
-        let corners: Vec<(f64, f64)> =
-            (0..CORNERS).map(|step| self.at(TAU * f64::from(step) / f64::from(CORNERS))).collect();
+        let corners: Vec<(f64, f64)> = self.corners().collect();
         let far = |a: (f64, f64), b: (f64, f64), apart: f64| {
             (b.0 - a.0).abs() >= apart * unit.0 || (b.1 - a.1).abs() >= apart * unit.1
         };
@@ -113,10 +104,8 @@ impl Ellipse {
 }
 
 fn centre(card: Rect) -> (f64, f64) {
-    (
-        f64::from(card.x) + f64::from(card.width.saturating_sub(1)) / 2.0,
-        f64::from(card.y) + f64::from(card.height.saturating_sub(1)) / 2.0,
-    )
+    let middle = |start: u16, length: u16| f64::from(start) + f64::from(length.saturating_sub(1)) / 2.0;
+    (middle(card.x, card.width), middle(card.y, card.height))
 }
 
 /// The nearest cell. Negative coordinates become 0.

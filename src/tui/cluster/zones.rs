@@ -95,14 +95,8 @@ fn fit(
         let inner = inside(area);
         let places = grid(members.len(), card_columns, (inner.x, inner.y), card, gap);
         members.iter().zip(places).for_each(|(member, place)| cards[*member] = place);
-        let grid_position = (index / columns, index % columns);
-        boxes.push(ZoneBox {
-            zone: *zone,
-            area,
-            members: members.clone(),
-            columns: card_columns,
-            grid_position,
-        });
+        let (zone, members, grid_position) = (*zone, members.clone(), (index / columns, index % columns));
+        boxes.push(ZoneBox { zone, area, members, columns: card_columns, grid_position });
     }
     Some(CardLayout { size, columns: 1, geometry: LayoutGeometry::Zones(boxes), cards, area, gap: street })
 }
@@ -118,8 +112,12 @@ pub(super) fn route(layout: &CardLayout, boxes: &[ZoneBox], (from, to): (usize, 
     // The two directions of a link use different columns.
     let shift = u16::from(from > to);
     let corners = if home.grid_position == away.grid_position {
-        let columns = home.row_and_column(from).zip(home.row_and_column(to));
-        columns.and_then(|((_, here), (_, there))| inner_corners(home, (a, here), (b, there), shift))
+        let columns_apart = home.column_of(from).zip(home.column_of(to)).map(|(a, b)| a.abs_diff(b));
+        match columns_apart {
+            Some(0) => lane_corners(home, a, b, shift),
+            Some(1) => across_corners((a, a), (b, b)),
+            _ => None,
+        }
     } else {
         outer_corners((home, a), (away, b), shift)
     };
@@ -133,25 +131,23 @@ pub(super) fn route(layout: &CardLayout, boxes: &[ZoneBox], (from, to): (usize, 
 /// The corners of a path, in order.
 type Corners = Vec<(u16, u16)>;
 
-/// Down the lane beside the cards, or across to the next column.
-fn inner_corners(
-    home: &ZoneBox,
-    (a, here): (Rect, usize),
-    (b, there): (Rect, usize),
-    shift: u16,
-) -> Option<Corners> {
+/// Down the lane beside the cards of one column.
+fn lane_corners(home: &ZoneBox, a: Rect, b: Rect, shift: u16) -> Option<Corners> {
     let (leave, enter) = (a.y + a.height / 2, b.y + b.height / 2);
-    if here == there {
-        // Longer ways lie further out, so messages to different replicas do not cover each other.
-        let beyond = a.y.abs_diff(b.y).saturating_sub(a.height) / a.height.max(1);
-        let lane = (a.right() + 1 + 2 * shift + 5 * beyond).min(inside(home.area).right().checked_sub(1)?);
-        return Some(vec![(a.right(), leave), (lane, leave), (lane, enter), (b.right(), enter)]);
-    }
-    if here.abs_diff(there) > 1 {
-        return None;
-    }
-    let (start, end) =
-        if a.x < b.x { (a.right(), b.x.checked_sub(1)?) } else { (a.x.checked_sub(1)?, b.right()) };
+    // Longer ways lie further out, so messages to different replicas do not cover each other.
+    let beyond = a.y.abs_diff(b.y).saturating_sub(a.height) / a.height.max(1);
+    let lane = (a.right() + 1 + 2 * shift + 5 * beyond).min(inside(home.area).right().checked_sub(1)?);
+    Some(vec![(a.right(), leave), (lane, leave), (lane, enter), (b.right(), enter)])
+}
+
+/// Across the street between two areas, from the middle row of card `a` in one to that of card `b` in the other.
+fn across_corners((from, a): (Rect, Rect), (to, b): (Rect, Rect)) -> Option<Corners> {
+    let (leave, enter) = (a.y + a.height / 2, b.y + b.height / 2);
+    let (start, end) = if from.x < to.x {
+        (from.right(), to.x.checked_sub(1)?)
+    } else {
+        (from.x.checked_sub(1)?, to.right())
+    };
     let lane = u16::midpoint(start, end);
     Some(vec![(start, leave), (lane, leave), (lane, enter), (end, enter)])
 }
@@ -160,16 +156,7 @@ fn inner_corners(
 fn outer_corners((home, a): (&ZoneBox, Rect), (away, b): (&ZoneBox, Rect), shift: u16) -> Option<Corners> {
     let (from, to) = (home.grid_position, away.grid_position);
     match (from.0.abs_diff(to.0), from.1.abs_diff(to.1)) {
-        (0, 1) => {
-            let row = |card: Rect| card.y + card.height / 2;
-            let (start, end) = if home.area.x < away.area.x {
-                (home.area.right(), away.area.x.checked_sub(1)?)
-            } else {
-                (home.area.x.checked_sub(1)?, away.area.right())
-            };
-            let lane = u16::midpoint(start, end);
-            Some(vec![(start, row(a)), (lane, row(a)), (lane, row(b)), (end, row(b))])
-        }
+        (0, 1) => across_corners((home.area, a), (away.area, b)),
         (1, 0) => {
             let column = |card: Rect| card.x + card.width / 2 + shift;
             let (start, end) = if home.area.y < away.area.y {
