@@ -19,6 +19,7 @@ use crate::{
 pub(super) use dial::{KnobDirection, KnobParser, KnobResult, KnobState, parse_duration};
 use dial::{fixed, leaderless, protocol, rule_state};
 pub(super) use links::parse_probability;
+pub(super) use requests::parse_level;
 
 /// `Knob "name" state, parser;`
 macro_rules! knobs {
@@ -86,11 +87,10 @@ knobs! {
 impl Knob {
     /// Those of this cluster, then those that it lacks, with how each stands.
     pub(super) fn all_with_state(snapshot: &Snapshot) -> Vec<(Self, KnobResult)> {
-        let dials = || Self::ALL.iter().map(|knob| (*knob, knob.state(snapshot)));
-        let is_here = |(_, dial): &(Self, KnobResult)| dial.is_ok();
-        let is_lacking =
-            |(_, dial): &(Self, KnobResult)| dial.as_ref().is_err_and(|why| *why != NOT_IN_SYSTEM);
-        dials().filter(is_here).chain(dials().filter(is_lacking)).collect()
+        let mut knobs: Vec<_> = Self::ALL.iter().map(|knob| (*knob, knob.state(snapshot))).collect();
+        knobs.retain(|(_, state)| !matches!(state, Err(NOT_IN_SYSTEM)));
+        knobs.sort_by_key(|(_, state)| state.is_err());
+        knobs
     }
 }
 

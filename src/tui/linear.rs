@@ -57,9 +57,8 @@ impl Repl {
             let steps = pluralize(snapshot.script.steps as u64, "step");
             lines.push(format!("It has a script of {steps}: n does the next."));
         }
-        lines.extend(
-            state::describe_challenge(&snapshot).into_iter().chain(state::describe_attempt(&snapshot)),
-        );
+        lines.extend(state::describe_challenge(&snapshot));
+        lines.extend(state::describe_attempt(&snapshot));
         lines.push("help tells what can be said, status how things stand, quit ends.".into());
         lines.iter().map(|line| to_plain_text(line) + "\n").collect()
     }

@@ -42,7 +42,8 @@ pub(super) const TIMEOUT: KnobParser = KnobParser {
     parse: |text, _| Ok(Command::Set(SettingChange::Timeout(parse_duration(text, "2s")?))),
 };
 
-fn parse_level(
+/// A level as a user types it.
+pub(crate) fn parse_level(
     text: &str,
     operation: OperationKind,
     snapshot: &Snapshot,
@@ -155,28 +156,24 @@ fn parse_copies(text: &str, snapshot: &Snapshot) -> Result<Command, String> {
         Ok(count) => Err(format!("{count} copies are more than there are replicas: {most}")),
         Err(_) => Err(format!("{text} is no number of copies")),
     };
+    let nothing = "a key needs one copy at least";
     if settings.per_zone.is_empty() {
         let most = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
-        let count = number(text.trim(), most)?;
-        if count == 0 {
-            return Err("a key needs one copy at least".into());
-        }
+        let count = Some(number(text.trim(), most)?).filter(|count| *count > 0).ok_or(nothing)?;
         return Ok(Command::Set(SettingChange::Copies(ReplicationFactor::InAll(count))));
     }
     let topology = snapshot.scenario.topology();
     let names = topology.zones();
     let mut copies = settings.per_zone.clone();
     for part in text.split(',') {
-        let (name, count) = part
-            .trim()
-            .rsplit_once(' ')
-            .ok_or_else(|| format!("name the zone and its copies: {} {}", names[0], copies[0]))?;
+        let example = || format!("name the zone and its copies: {} {}", names[0], copies[0]);
+        let (name, count) = part.trim().rsplit_once(' ').ok_or_else(example)?;
         let zone = names.iter().position(|known| **known == *name.trim());
         let zone = zone.ok_or_else(|| format!("no zone is called {name}: there are {}", names.join(", ")))?;
         copies[zone] = number(count, zone_size(snapshot, zone))?;
     }
     if copies.iter().all(|count| *count == 0) {
-        return Err("a key needs one copy at least".into());
+        return Err(nothing.into());
     }
     Ok(Command::Set(SettingChange::Copies(ReplicationFactor::PerZone(copies))))
 }

@@ -224,9 +224,7 @@ impl Repl {
     pub(super) fn run_until(&mut self, condition: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
         if [" holds ", " lacks "].iter().any(|verb| condition.contains(verb)) {
             return match parse_condition(condition, snapshot) {
-                Ok(condition) => {
-                    self.handle_request(LaboratoryRequest::RunUntil(condition, snapshot.focus), say);
-                }
+                Ok(it) => self.handle_request(LaboratoryRequest::RunUntil(it, snapshot.focus), say),
                 Err(why) => say(&why),
             };
         }
@@ -250,13 +248,10 @@ impl Repl {
             let value = setting.strip_prefix(name).filter(|rest| rest.is_empty() || rest.starts_with(' '))?;
             Some((*knob, name, value.trim()))
         };
-        let Some((knob, name, value)) =
-            Knob::ALL.iter().filter_map(parse).max_by_key(|(_, name, _)| name.len())
-        else {
-            return say(
-                "set takes a knob and a value, such as set loss 5% or set read repair next; knobs lists them",
-            );
-        };
+        let usage =
+            "set takes a knob and a value, such as set loss 5% or set read repair next; knobs lists them";
+        let longest = Knob::ALL.iter().filter_map(parse).max_by_key(|(_, name, _)| name.len());
+        let Some((knob, name, value)) = longest else { return say(usage) };
         let command = match (knob.state(snapshot), knob.parser()) {
             (Err(why), _) => Err(format!("{name}: {why}")),
             (Ok(state), _) if value == "next" => {
@@ -267,9 +262,7 @@ impl Repl {
             (Ok(_), None) => Err(format!("{name} goes from value to value: set {name} next")),
         };
         match command {
-            Ok(command) => {
-                self.handle_request(LaboratoryRequest::Execute(vec![command], CommandSource::Program), say);
-            }
+            Ok(it) => self.handle_request(LaboratoryRequest::Execute(vec![it], CommandSource::Program), say),
             Err(why) => say(&why),
         }
     }
@@ -294,32 +287,21 @@ fn print_result(result: RequestResult, say: LineOutput<'_>) {
 
 /// The request that has the same meaning without clock, keys and pictures, if there is one.
 fn without_clock(request: LaboratoryRequest) -> Option<LaboratoryRequest> {
+    use LaboratoryRequest::{
+        CancelReplay, ClearBreakpoint, Comparison, Execute, Frame, Pause, Play, SetSpeed,
+    };
     match request {
-        LaboratoryRequest::Execute(commands, CommandSource::Key(_)) => {
-            Some(LaboratoryRequest::Execute(commands, CommandSource::Program))
-        }
+        Execute(commands, CommandSource::Key(_)) => Some(Execute(commands, CommandSource::Program)),
         LaboratoryRequest::SetBreakpoint(kind) => Some(LaboratoryRequest::SearchAnomaly(kind)),
-        LaboratoryRequest::Play
-        | LaboratoryRequest::Pause
-        | LaboratoryRequest::SetSpeed(_)
-        | LaboratoryRequest::ClearBreakpoint
-        | LaboratoryRequest::Comparison(None)
-        | LaboratoryRequest::CancelReplay
-        | LaboratoryRequest::Frame => None,
+        Play | Pause | SetSpeed(_) | ClearBreakpoint | Comparison(None) | CancelReplay | Frame => None,
         request => Some(request),
     }
 }
 
 /// True if the answer must say what time it is.
 fn changes_time(request: &LaboratoryRequest) -> bool {
-    !matches!(
-        request,
-        LaboratoryRequest::Execute(..)
-            | LaboratoryRequest::Undo
-            | LaboratoryRequest::Redo
-            | LaboratoryRequest::Comparison(_)
-            | LaboratoryRequest::Load(..)
-    )
+    use LaboratoryRequest::{Comparison, Execute, Load, Redo, Undo};
+    !matches!(request, Execute(..) | Undo | Redo | Comparison(_) | Load(..))
 }
 
 /// The index of the only entry that `words` can mean. Otherwise prints the entries to choose from.

@@ -12,7 +12,10 @@ use crate::{
     },
     scenario::Scenario,
     sentences::{GOAL_MISSED, challenge_text, goal_reached_text},
-    terminal::theme::{ASCII, ColourDepth, Theme, ThemeKind},
+    terminal::{
+        paint::join,
+        theme::{ASCII, ColourDepth, Theme, ThemeKind},
+    },
     tui::{knobs::Knob, outage_label::OutageLabel, sql_status::SqlStatus, ui::Ui},
 };
 
@@ -50,11 +53,8 @@ impl Repl {
 
 /// The goal of a challenge with its actions; `None` for other presets.
 pub(super) fn describe_challenge(snapshot: &Snapshot) -> Option<String> {
-    let scenario = &snapshot.scenario;
-    Some(format!(
-        "Goal: {}",
-        challenge_text(&scenario.goal.as_ref()?.text, scenario.allowed_actions.as_ref()?)
-    ))
+    let (goal, allowed) = (snapshot.scenario.goal.as_ref()?, snapshot.scenario.allowed_actions.as_ref()?);
+    Some(format!("Goal: {}", challenge_text(&goal.text, allowed)))
 }
 
 /// How far the attempt at a goal has come; `None` without one.
@@ -122,9 +122,8 @@ pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput
         }
     }
     if snapshot.view.sides.len() > 1 {
-        let name = |node: &NodeId| snapshot.replica_name(*node);
-        let names = |side: &Vec<NodeId>| side.iter().map(name).collect::<Vec<_>>().join(" ");
-        say(&format!("A partition: {}.", view.sides.iter().map(names).collect::<Vec<_>>().join(" | ")));
+        let names = |side: &Vec<NodeId>| view.names.nodes(side).join(" ");
+        say(&format!("A partition: {}.", join(view.sides.iter().map(names), " | ")));
     } else if !view.partitions.is_empty() {
         let links = pluralize(view.partitions.len() as u64, "link");
         say(&format!("{links} partitioned; every replica still reaches every other by some way."));
@@ -154,8 +153,7 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
         ReplicaFreshness::Fresh | ReplicaFreshness::Hidden => {}
     }
     if let Some(outage) = OutageLabel::of_replica(replica) {
-        line += ", ";
-        line += outage.large;
+        line.extend([", ", outage.large]);
     }
     line
 }

@@ -3,11 +3,12 @@
 use crate::{
     base::{NodeId, SimDuration},
     lab::Snapshot,
-    scenario::{
-        problem::{nearest, quoted},
-        units,
+    scenario::problem::{nearest, quoted},
+    tui::{
+        knobs::parse_duration,
+        registry::{self, Action, ActionGroup, KeymapLayer, TABLE},
+        ui::find_replica,
     },
-    tui::registry::{self, Action, ActionGroup, KeymapLayer, TABLE},
 };
 
 use super::state::{LineOutput, describe_replicas};
@@ -75,17 +76,12 @@ impl<'a> ReplCommand<'a> {
             ("quit" | "exit" | "q", "") => Self::Quit,
             ("set", setting) => Self::Set(setting),
             ("wait", "") => return Err("wait takes a time: wait 3s, wait 250ms".into()),
-            ("wait", time) => {
-                let nanos = units::parse_duration(time);
-                Self::Wait(SimDuration(nanos.map_err(|error| format!("{error}; for example wait 3s"))?))
-            }
+            ("wait", time) => Self::Wait(parse_duration(time, "wait 3s")?),
             ("run", "until") => Self::RunUntil(""),
-            ("run", condition) => Self::RunUntil(
-                condition
-                    .strip_prefix("until ")
-                    .ok_or("run until what? run until converged; run until lists them")?
-                    .trim(),
-            ),
+            ("run", words) if let Some(condition) = words.strip_prefix("until ") => {
+                Self::RunUntil(condition.trim())
+            }
+            ("run", _) => return Err("run until what? run until converged; run until lists them".into()),
             ("back", "") => Self::Act(Action::StepBack, ""),
             ("why", "") => Self::Why(None),
             ("why", name) => Self::Why(Some(replica_named(snapshot, name)?)),
@@ -114,12 +110,6 @@ fn describe_unknown(word: &str) -> String {
     let near = nearest(word, commands.chain(fit.map(|entry| entry.name)));
     let near = near.map_or_else(String::new, |near| format!("did you mean {near}? "));
     format!("nothing is called {}: {near}help tells what can be said", quoted(word))
-}
-
-fn find_replica(snapshot: &Snapshot, word: &str) -> Option<NodeId> {
-    let count = snapshot.view.replicas.len();
-    let number = word.parse::<usize>().ok().filter(|number| (1..=count).contains(number));
-    snapshot.scenario.node_named(word).or_else(|| number.map(|number| NodeId::at(number - 1)))
 }
 
 fn replica_named(snapshot: &Snapshot, word: &str) -> Result<NodeId, String> {

@@ -71,8 +71,6 @@ impl FogMode {
 pub(crate) fn observer_name(observer: Observer, snapshot: &Snapshot) -> &str {
     match observer {
         Observer::Replica(node) => snapshot.replica_name(node),
-        Observer::Client(client) => {
-            snapshot.view.clients.get(client.index()).map_or("?", |client| &client.name)
-        }
+        Observer::Client(client) => snapshot.view.names.client(client),
     }
 }

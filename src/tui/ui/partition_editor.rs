@@ -65,10 +65,7 @@ impl PartitionEditor {
         if first.is_empty() || second.is_empty() {
             return Err(Refusal::EmptySide);
         }
-        let one_way = |from: &NodeId| {
-            let from = *from;
-            second.iter().map(move |to| PartitionShape::OneWay { from, to: *to })
-        };
+        let one_way = |&from| second.iter().map(move |&to| PartitionShape::OneWay { from, to });
         let shapes = match edit {
             PartitionEdit::PartitionOneWay => first.iter().flat_map(one_way).collect(),
             _ => vec![PartitionShape::Groups(vec![first.clone(), second])],

@@ -11,14 +11,13 @@
 use std::sync::Arc;
 
 use crate::{
-    action::{Command, Condition, ConsistencyLevel, KeyOperation, OperationKind, ReplicaCondition},
+    action::{Command, Condition, KeyOperation, OperationKind, ReplicaCondition},
     base::{ClientId, KeyId, NodeId},
     data::Value,
     lab::Snapshot,
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
     scenario::units,
-    sentences::{level_error_text, level_names},
-    tui::knobs::{parse_duration, parse_probability},
+    tui::knobs::{parse_duration, parse_level, parse_probability},
 };
 
 use super::{Prompt, PromptKind, Selection};
@@ -61,11 +60,8 @@ impl Prompt {
                     None => return Err(format!("no key {value} yet; W writes one: VALUE key={value}")),
                 },
                 "level" => {
-                    let settings = &snapshot.view.settings;
-                    let level = ConsistencyLevel::parse(value).ok_or_else(|| level_names(settings))?;
                     let kind = if is_write { OperationKind::Write } else { OperationKind::Read };
-                    settings.check_level(level, kind).map_err(|error| level_error_text(level, error))?;
-                    operation.level = Some(level);
+                    operation.level = Some(parse_level(value, kind, snapshot)?);
                 }
                 "by" => operation.client = client_named(snapshot, value)?,
                 _ => operation.node = Some(node_named(snapshot, value)?),
@@ -163,11 +159,14 @@ fn client_named(snapshot: &Snapshot, name: &str) -> Result<ClientId, String> {
 }
 
 /// A replica by its name or its number.
+pub(crate) fn find_replica(snapshot: &Snapshot, word: &str) -> Option<NodeId> {
+    let number = word.parse().ok().filter(|number| (1..=snapshot.view.replicas.len()).contains(number));
+    snapshot.scenario.node_named(word).or_else(|| Some(NodeId::at(number? - 1)))
+}
+
 fn node_named(snapshot: &Snapshot, name: &str) -> Result<NodeId, String> {
     let replicas = &snapshot.view.replicas;
-    let by_number = || name.parse().ok().filter(|number| (1..=replicas.len()).contains(number));
-    let node = snapshot.scenario.node_named(name).or_else(|| Some(NodeId::at(by_number()? - 1)));
-    node.ok_or_else(|| {
+    find_replica(snapshot, name).ok_or_else(|| {
         let known: Vec<&str> = replicas.iter().take(6).map(|replica| &*replica.name).collect();
         let more = if replicas.len() > known.len() { ", …" } else { "" };
         format!("no replica {name}; there are {}{more}", known.join(", "))

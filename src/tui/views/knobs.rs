@@ -28,11 +28,16 @@ pub(super) const VIEW: ViewDefinition = ViewDefinition {
     dock: Dock::Beside,
     heading: Some(|ui, _, (width, _)| title(width, ui)),
     draw: |paint, area, ui, snapshot| draw(paint, area, ui, snapshot),
-    on_action: |ui, action, snapshot| match action {
-        Action::Left | Action::Right | Action::Up | Action::Down => Some(ui.turn_knob(action, snapshot)),
-        Action::Inspect => Some(ui.edit_knob(snapshot)),
-        Action::Close => Some(ui.toggle_knobs(snapshot)),
-        _ => None,
+    on_action: |ui, action, snapshot| {
+        Some(match action {
+            Action::Left => ui.turn(KnobDirection::Down, snapshot),
+            Action::Right => ui.turn(KnobDirection::Up, snapshot),
+            Action::Up => ui.select_knob(-1, snapshot),
+            Action::Down => ui.select_knob(1, snapshot),
+            Action::Inspect => ui.edit_knob(snapshot),
+            Action::Close => ui.toggle_knobs(snapshot),
+            _ => return None,
+        })
     },
     ..ViewDefinition::DEFAULT
 };
@@ -123,21 +128,11 @@ impl Ui {
         Vec::new()
     }
 
-    /// Up and down select a knob, left and right turn it.
-    pub(crate) fn turn_knob(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
-        match action {
-            Action::Left => self.turn(KnobDirection::Down, snapshot),
-            Action::Right => self.turn(KnobDirection::Up, snapshot),
-            up_or_down => {
-                let shown = Knob::all_with_state(snapshot);
-                let at = shown.iter().position(|(knob, _)| *knob == self.views.knobs.selected).unwrap_or(0);
-                let to = if up_or_down == Action::Up { at.saturating_sub(1) } else { at + 1 };
-                if let Some((knob, _)) = shown.get(to) {
-                    self.views.knobs.selected = *knob;
-                }
-                Vec::new()
-            }
-        }
+    fn select_knob(&mut self, by: isize, snapshot: &Snapshot) -> Vec<Effect> {
+        let (shown, selected) = (Knob::all_with_state(snapshot), &mut self.views.knobs.selected);
+        let at = shown.iter().position(|(knob, _)| knob == selected).unwrap_or(0);
+        *selected = shown.get(at.saturating_add_signed(by)).map_or(*selected, |(knob, _)| *knob);
+        Vec::new()
     }
 
     /// Opens a prompt for the selected knob's value. A knob with few values turns to the next one instead.
