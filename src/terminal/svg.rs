@@ -10,9 +10,5 @@ mod frame_sequence;
 mod visible_elements;
 
 pub use animated_svg::AnimatedSvg;
-use elements::{
-    CELL, DefaultColours, MARGIN, SvgElement, SvgGroups, ZOrder, document, svg_body, svg_colour, svg_elements,
-};
 pub use elements::{escape_xml, svg};
 pub use frame_sequence::{FrameSequence, ThemedFrame};
-use visible_elements::{VisibleElements, VisibleInterval};

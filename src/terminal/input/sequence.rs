@@ -50,13 +50,10 @@ pub(super) fn parse_csi(rest: &[u8]) -> ParseStatus {
         [b'<', numbers @ .., end @ (b'M' | b'm')] => Complete(parse_mouse(numbers, *end)),
         [b'<', .., last] if !last.is_ascii_digit() && *last != b';' => Invalid,
         // Mouse reports of old terminals: three bytes, each with 32 added.
-        [b'M', report @ ..] => match report {
-            [button, x, y] => {
-                let numbers = [button, x, y].map(|byte| u16::from(byte.saturating_sub(32)));
-                Complete(mouse_event(numbers, b'M'))
-            }
-            _ => Incomplete,
-        },
+        [b'M', button, x, y] => {
+            Complete(mouse_event([button, x, y].map(|byte| byte.saturating_sub(32).into()), b'M'))
+        }
+        [b'M', ..] => Incomplete,
         [parameters @ .., end @ b'@'..=b'~'] => Complete(parse_key(parameters, *end)),
         [.., b' '..=b'?'] if rest.len() < MAX_LENGTH => Incomplete,
         _ => Invalid,
@@ -215,13 +212,8 @@ pub(super) fn parse_osc(rest: &[u8]) -> ParseStatus {
         [colour @ .., BEL] | [colour @ .., ESC, b'\\'] => parsed(colour),
         [.., ESC, _] => Invalid,
         [] | [.., ESC] => Incomplete,
-        [.., last] if last.is_ascii_alphanumeric() || b":/#".contains(last) => {
-            if colour.len() > MAX_LENGTH {
-                Invalid
-            } else {
-                Incomplete
-            }
-        }
+        _ if colour.len() > MAX_LENGTH => Invalid,
+        [.., last] if last.is_ascii_alphanumeric() || b":/#".contains(last) => Incomplete,
         _ => Invalid,
     }
 }

@@ -7,7 +7,8 @@ use std::{fmt::Write, time::Duration};
 use ratatui::buffer::Buffer;
 
 use super::{
-    DefaultColours, SvgElement, SvgGroups, VisibleElements, VisibleInterval, document, svg_elements,
+    elements::{DefaultColours, SvgElement, SvgGroups, document, svg_elements},
+    visible_elements::{VisibleElements, VisibleInterval},
 };
 use crate::terminal::theme::ThemeKind;
 

@@ -7,8 +7,11 @@ use std::fmt::{Display, Write};
 use ratatui::{buffer::Buffer, style::Color};
 
 use super::{
-    CELL, DefaultColours, MARGIN, SvgElement, SvgGroups, VisibleElements, VisibleInterval, ZOrder,
-    escape_xml, svg_body, svg_colour, svg_elements,
+    elements::{
+        CELL, DefaultColours, MARGIN, SvgElement, SvgGroups, ZOrder, escape_xml, svg_body, svg_colour,
+        svg_elements,
+    },
+    visible_elements::{VisibleElements, VisibleInterval},
 };
 use crate::terminal::theme::ThemeKind;
 
@@ -48,11 +51,8 @@ impl FrameSequence {
     /// A picture outside the sequence, in the same colours.
     pub fn still(&mut self, frame: &ThemedFrame, title: &str) -> String {
         self.record_colours(frame);
-        svg_element(
-            (frame.light.area.width, frame.light.area.height),
-            title,
-            svg_body(&frame.light, ThemeKind::Light),
-        )
+        let size = (frame.light.area.width, frame.light.area.height);
+        svg_element(size, title, svg_body(&frame.light, ThemeKind::Light))
     }
 
     fn record_colours(&mut self, frame: &ThemedFrame) {

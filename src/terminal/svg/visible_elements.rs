@@ -1,8 +1,8 @@
 //! For how long each element of a sequence of pictures is visible. An element that stays the same is written once.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use crate::terminal::svg::SvgElement;
+use super::elements::SvgElement;
 
 /// Start and end; the end is excluded.
 pub(super) type VisibleInterval = (u64, u64);
@@ -18,13 +18,12 @@ impl VisibleElements {
         at: u64,
         elements: Vec<SvgElement>,
     ) -> Vec<(VisibleInterval, SvgElement)> {
-        let now: BTreeSet<SvgElement> = elements.into_iter().collect();
-        let gone: Vec<SvgElement> = self.0.keys().filter(|element| !now.contains(element)).cloned().collect();
-        let ended = |element: SvgElement| self.0.remove(&element).map(|since| ((since, at), element));
-        let gone = gone.into_iter().filter_map(ended).filter(|((since, at), _)| since < at).collect();
-        for element in now {
-            self.0.entry(element).or_insert(at);
+        let mut before = std::mem::take(&mut self.0);
+        for element in elements {
+            let since = before.remove(&element).unwrap_or(at);
+            self.0.entry(element).or_insert(since);
         }
-        gone
+        let gone = before.into_iter().filter(|(_, since)| *since < at);
+        gone.map(|(element, since)| ((since, at), element)).collect()
     }
 }

@@ -27,22 +27,17 @@ impl ColourDepth {
     pub fn detect(variable: impl Fn(&str) -> Option<String>) -> Self {
         let read = |name| variable(name).unwrap_or_default().to_ascii_lowercase();
         let (terminal, colours) = (read("TERM"), read("COLORTERM"));
-        if !read("NO_COLOR").is_empty() || terminal == "dumb" {
-            Self::None
-        } else if colours == "truecolor" || colours == "24bit" || terminal.ends_with("-direct") {
-            Self::True
-        } else if terminal.contains("256color") {
-            Self::Indexed
-        } else if ["kitty", "alacritty", "ghostty", "foot", "wezterm"]
-            .iter()
-            .any(|name| terminal.contains(name))
-        {
-            Self::True
-        } else if terminal.is_empty() && !read("WT_SESSION").is_empty() {
-            // Windows Terminal sets nothing else.
-            Self::True
-        } else {
-            Self::Sixteen
+        let is_modern =
+            ["kitty", "alacritty", "ghostty", "foot", "wezterm"].iter().any(|it| terminal.contains(it));
+        // Windows Terminal sets nothing else.
+        let is_windows_terminal = terminal.is_empty() && !read("WT_SESSION").is_empty();
+        match &*colours {
+            _ if !read("NO_COLOR").is_empty() || terminal == "dumb" => Self::None,
+            "truecolor" | "24bit" => Self::True,
+            _ if terminal.ends_with("-direct") => Self::True,
+            _ if terminal.contains("256color") => Self::Indexed,
+            _ if is_modern || is_windows_terminal => Self::True,
+            _ => Self::Sixteen,
         }
     }
 }
@@ -314,10 +309,7 @@ pub(super) struct NamedColour {
 impl NamedColour {
     pub(super) fn colour_on(&self, background: BackgroundKind) -> ColourByDepth {
         let full = self.rgb.readable(background);
-        let sixteen = match background {
-            BackgroundKind::Dark | BackgroundKind::Block => self.sixteen.0,
-            BackgroundKind::Light => self.sixteen.1,
-        };
+        let sixteen = if background == BackgroundKind::Light { self.sixteen.1 } else { self.sixteen.0 };
         ColourByDepth { full, indexed: full.nearest_indexed(background), sixteen }
     }
 }
