@@ -2,13 +2,13 @@
 
 use std::ops::RangeInclusive;
 
+use ratatui::symbols::border;
 pub(crate) use ratatui::{
     buffer::Buffer,
-    layout::{Position, Rect},
-    style::Style,
+    layout::{Position, Rect, Size},
+    style::{Modifier, Style},
     text::{Line, Span},
 };
-use ratatui::{style::Modifier, symbols::border};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 pub(crate) use super::theme::{ColourRole, Glyphs};

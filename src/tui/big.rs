@@ -15,18 +15,10 @@
 mod caption;
 mod lanes;
 
-use ratatui::{
-    layout::Rect,
-    text::{Line, Span},
-};
-
 use crate::{
     base::NodeId,
     lab::Snapshot,
-    terminal::{
-        paint::{Painter, RemainingArea, bold, cells, centred, join},
-        theme::ColourRole,
-    },
+    terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, Span, bold, cells, centred, join},
 };
 
 use super::{

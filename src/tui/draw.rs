@@ -10,21 +10,14 @@
 //!
 //! From 40×28 on, a narrow and tall screen has the layout of 80×24.
 
-use ratatui::{
-    buffer::{Buffer, Cell},
-    layout::{Position, Rect},
-    text::Line,
-};
+use ratatui::buffer::Cell;
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
     classroom::participants::{ClassState, NAME_PREFIX, NameVisibility, is_name_char},
     lab::Snapshot,
     system::IS_WEB_PAGE,
-    terminal::{
-        paint::{Painter, RemainingArea, cells, inside},
-        theme::ASCII,
-    },
+    terminal::paint::{Buffer, Line, Painter, Position, Rect, RemainingArea, cells, inside},
 };
 
 use super::{
@@ -158,7 +151,7 @@ fn draw_overlays(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) -> O
     if class.names == NameVisibility::Hidden {
         hide_names(paint.buffer, &class, ui.glyphs.dot);
     }
-    if ui.glyphs == &ASCII {
+    if ui.glyphs.is_ascii() {
         replace_with_ascii(paint.buffer);
     }
     cursor

@@ -9,20 +9,12 @@
 //!  ╚════════════════╝   ╰────────────────╯   ╰────────────────╯
 //! ```
 
-use ratatui::{
-    layout::Rect,
-    text::{Line, Span},
-};
-
 use crate::{
     base::{ClientId, NodeId},
     data::KeyState,
     lab::{LastKnownState, Observer, ReportKind, Snapshot},
     sim::NodeStatus,
-    terminal::{
-        paint::{Painter, RemainingArea, bold, inside, join, narrowed},
-        theme::ColourRole,
-    },
+    terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, Span, bold, inside, join, narrowed},
 };
 
 use super::{

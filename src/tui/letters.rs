@@ -2,15 +2,7 @@
 //! is not drawn large. The usual pixel is a column and half a row; narrow letters have half the width. Without block
 //! characters the smallest pixel is a column and a row.
 
-use ratatui::{
-    layout::{Position, Rect},
-    style::{Modifier, Style},
-};
-
-use crate::terminal::{
-    paint::{Painter, join},
-    theme::{ASCII, Glyphs},
-};
+use crate::terminal::paint::{Glyphs, Modifier, Painter, Position, Rect, Style, join};
 
 /// In pixels.
 const HEIGHT: u16 = 5;
@@ -35,7 +27,7 @@ impl PixelSize {
         }
         const BLOCKS: [PixelSize; 5] = [size(8, 4), size(6, 3), size(4, 2), size(2, 1), size(1, 1)];
         const WHOLE: [PixelSize; 3] = [size(8, 4), size(4, 2), size(2, 2)];
-        if glyphs == &ASCII { &WHOLE } else { &BLOCKS }
+        if glyphs.is_ascii() { &WHOLE } else { &BLOCKS }
     }
 
     /// This size and all smaller ones, narrow letters included.
@@ -194,7 +186,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::terminal::theme::UNICODE;
+    use crate::terminal::theme::{ASCII, UNICODE};
 
     const KNOWN: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 -+=_.:,!?/()%*'\";<>≤≥→`";
 

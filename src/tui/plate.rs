@@ -1,16 +1,11 @@
 //! The cluster at one moment, for a page: whether the replicas agree, the replicas and the messages between them, also in
 //! sentences. The page itself has a title and a clock.
 
-use ratatui::{
-    buffer::Buffer,
-    layout::{Position, Rect, Size},
-};
-
 use crate::{
     base::{ClientId, NodeId},
     lab::Snapshot,
     terminal::{
-        paint::{Painter, RemainingArea},
+        paint::{Buffer, Painter, Position, Rect, RemainingArea, Size},
         theme::{Theme, UNICODE},
     },
 };

@@ -1,11 +1,10 @@
 //! A QR code: dark on light with the quiet zone that cameras look for, whatever the theme, as large as it goes.
 
 use qrcode::{Color, EcLevel, QrCode};
-use ratatui::layout::{Position, Rect};
 
 use crate::terminal::{
-    paint::Painter,
-    theme::{ASCII, QrCodeColour},
+    paint::{Painter, Position, Rect},
+    theme::QrCodeColour,
 };
 
 /// Modules around the code: the standard wants four, and readers are content with two where that makes all of it larger.
@@ -47,7 +46,7 @@ pub(crate) fn fit_qr_code(
         has_room.then_some(Rect { width: columns, height: rows, ..area })
     };
     let modules =
-        if paint.glyphs == &ASCII { [(4, 4), (2, 2)].as_slice() } else { &[(3, 3), (2, 2), (1, 1)] };
+        if paint.glyphs.is_ascii() { [(4, 4), (2, 2)].as_slice() } else { &[(3, 3), (2, 2), (1, 1)] };
     let mut sizes = modules.iter().flat_map(|module| QUIET_ZONES.map(|quiet| (*module, quiet)));
     let (module, quiet, area) =
         sizes.find_map(|(module, quiet)| Some((module, quiet, fits(module, quiet)?)))?;

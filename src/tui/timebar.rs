@@ -10,19 +10,12 @@
 
 use std::cmp::Reverse;
 
-use ratatui::{
-    layout::{Position, Rect},
-    style::{Modifier, Style},
-};
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
     base::{SimDuration, SimTime},
     lab::{CommandSource, LoggedCommand, Snapshot},
-    terminal::{
-        paint::{Painter, bold},
-        theme::ColourRole,
-    },
+    terminal::paint::{ColourRole, Modifier, Painter, Position, Rect, Style, bold},
 };
 
 pub(super) use super::scale::TimeScale;

@@ -9,12 +9,10 @@
 //!    stale read at 2s: how often it returns with other luck
 //! ```
 
-use ratatui::layout::Position;
-
 use crate::{
     base::SimTime,
     lab::{ConditionLane, LaneValue, Snapshot, diagnosis::LuckCurve},
-    terminal::paint::{ColourRole, Painter, Rect, RemainingArea, cells, wrap},
+    terminal::paint::{ColourRole, Painter, Position, Rect, RemainingArea, cells, wrap},
 };
 
 use super::{

@@ -124,6 +124,10 @@ impl Default for &Glyphs {
 }
 
 impl Glyphs {
+    pub fn is_ascii(&self) -> bool {
+        self == &ASCII
+    }
+
     pub fn shape(&self, shape: ValueShape) -> &'static str {
         self.shapes[shape as usize]
     }

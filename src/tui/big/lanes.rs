@@ -4,10 +4,9 @@ use crate::{
     base::NodeId,
     lab::Snapshot,
     sim::MessageView,
-    terminal::paint::{ColourRole, Line, Painter, Position, Rect},
+    terminal::paint::{ColourRole, Line, Modifier, Painter, Position, Rect},
     tui::cluster::{by_priority, has_arrived, index_on_path, message_label},
 };
-use ratatui::style::Modifier;
 
 const LANE_COUNT: u16 = 3;
 

@@ -1,7 +1,5 @@
 //! One picture of the game. From the top: title, text, board, log, outcome, question, choices, keys.
 
-use ratatui::buffer::Buffer;
-
 use super::{
     board,
     lines::shortcut_names,
@@ -15,9 +13,10 @@ use crate::{
     },
     terminal::{
         paint::{
-            ColourRole, Line, Painter, Rect, RemainingArea, Span, cells, centred, join, wrap, wrap_words,
+            Buffer, ColourRole, Glyphs, Line, Painter, Rect, RemainingArea, Span, cells, centred, join, wrap,
+            wrap_words,
         },
-        theme::{ASCII, Glyphs, ShapeAssignment, Theme},
+        theme::{ShapeAssignment, Theme},
     },
     tui::{draw::replace_with_ascii, qr_code::fit_qr_code, ui::preset_values},
 };
@@ -41,7 +40,7 @@ pub(super) fn draw(screen: &mut GameScreen, (theme, glyphs): (&Theme, &'static G
     let drawn =
         if draw_join_page(paint, whole, screen) { None } else { Some(draw_page(paint, area, screen, &page)) };
     (screen.choice_rows, screen.scroll) = drawn.unwrap_or_default();
-    if glyphs == &ASCII {
+    if glyphs.is_ascii() {
         replace_with_ascii(buffer);
     }
 }

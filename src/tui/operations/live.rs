@@ -16,9 +16,9 @@ use crate::{
         write_outcome_text,
     },
     sim::OperationOutcome,
-    terminal::{
-        paint::cells,
-        theme::ColourRole::{self, Dim, Error, Fresh, Lost, Stale, Text},
+    terminal::paint::{
+        ColourRole::{self, Dim, Error, Fresh, Lost, Stale, Text},
+        cells,
     },
     tui::outage_label,
 };

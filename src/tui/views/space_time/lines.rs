@@ -8,10 +8,7 @@ use crate::{
     base::SimDuration,
     lab::chart::{CausalRelation, DeliveryOutcome, MessageArrow, MessageRelevance},
     protocol::MessageKind,
-    terminal::{
-        paint::{ColourRole, Painter, Position, Rect, Style, bold},
-        theme::ASCII,
-    },
+    terminal::paint::{ColourRole, Painter, Position, Rect, Style, bold},
 };
 
 use super::lanes::DiagramContext;
@@ -35,7 +32,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
         let at = Position::new(x, y);
         if paint.buffer.cell(at).is_some_and(|cell| cell.symbol() == " ") {
             let braille = char::from_u32(0x2800 + u32::from(bits)).unwrap_or(' ').to_string();
-            paint.cell(at, if paint.glyphs == &ASCII { ascii(bits) } else { &braille }, style);
+            paint.cell(at, if paint.glyphs.is_ascii() { ascii(bits) } else { &braille }, style);
         }
     }
     for (at, glyph, style) in heads {
