@@ -63,7 +63,9 @@ pub(crate) fn draw(
     let now = newest.map(|(_, _, row)| Interval { from: row.interval.from, to: None });
     let intervals = rows.iter().map(|(_, _, row)| row.interval).chain(now);
     let axis = with_axis.then(|| Axis::over(right, intervals, source.end()));
-    axis.iter().for_each(|axis| axis.draw_times(paint, source));
+    if let Some(axis) = &axis {
+        axis.draw_times(paint, source);
+    }
     let fault_columns =
         axis.filter(|_| has_faults).map(|it| it.draw_faults(paint, source)).unwrap_or_default();
     let mut drawn = Vec::new();
