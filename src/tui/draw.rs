@@ -10,21 +10,14 @@
 //!
 //! From 40×28 on, a narrow and tall screen has the layout of 80×24.
 
-use ratatui::{
-    buffer::{Buffer, Cell},
-    layout::{Position, Rect},
-    text::Line,
-};
+use ratatui::buffer::Cell;
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
     classroom::participants::{ClassState, NAME_PREFIX, NameVisibility, is_name_char},
     lab::Snapshot,
     system::IS_WEB_PAGE,
-    terminal::{
-        paint::{Painter, RemainingArea, inside},
-        theme::ASCII,
-    },
+    terminal::paint::{Buffer, Line, Painter, Position, Rect, RemainingArea, cells, inside},
 };
 
 use super::{
@@ -60,16 +53,15 @@ pub fn draw(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Pos
 fn draw_body(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) {
     let area = paint.buffer.area;
     let mut rest = RemainingArea(area);
-    let hints = (ui.layer(), snapshot.clock);
     if let Some(history) = ui.history() {
         history.draw_above(paint, &mut rest);
-        ui.frame.hints = panels::draw_key_hints(paint, rest.take_bottom(1), hints);
+        panels::draw_key_hints(paint, rest.take_bottom(1), ui, snapshot);
         panels::draw_status_line(paint, rest.take_bottom(1), ui, snapshot);
         return draw_narrow(paint, rest.0, ui, snapshot);
     }
     panels::draw_header(paint, rest.take_top(1), ui, snapshot);
     if ui.fog != FogMode::Off {
-        ui.frame.hints = panels::draw_key_hints(paint, rest.take_bottom(1), hints);
+        panels::draw_key_hints(paint, rest.take_bottom(1), ui, snapshot);
         return fog::draw(paint, rest.0, ui, snapshot);
     }
     if ui.options.big == Toggle::On {
@@ -81,7 +73,7 @@ fn draw_body(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) {
         panels::draw_headline(paint, rest.take_top(1), snapshot);
     }
     if ui.export.is_none() {
-        ui.frame.hints = panels::draw_key_hints(paint, rest.take_bottom(1), hints);
+        panels::draw_key_hints(paint, rest.take_bottom(1), ui, snapshot);
     }
     panels::draw_status_line(paint, rest.take_bottom(1), ui, snapshot);
     if ui.view == View::Operations {
@@ -120,7 +112,7 @@ fn draw_lanes(paint: &mut Painter<'_>, rest: &mut RemainingArea, ui: &mut Ui, sn
 fn draw_big_mode(paint: &mut Painter<'_>, mut rest: RemainingArea, ui: &mut Ui, snapshot: &Snapshot) {
     let foot = rest.take_bottom(1);
     if ui.export.is_none() {
-        ui.frame.hints = panels::draw_help_hint(paint, foot, ui.layer());
+        panels::draw_help_hint(paint, foot, ui);
     }
     // A question covers no replica.
     rest.take_bottom(panels::question_rows(ui, foot.width));
@@ -128,15 +120,14 @@ fn draw_big_mode(paint: &mut Painter<'_>, mut rest: RemainingArea, ui: &mut Ui, 
     panels::draw_status_line(paint, Rect { width: foot.width.saturating_sub(hint), ..foot }, ui, snapshot);
     draw_lanes(paint, &mut rest, ui, snapshot);
     if ui.view != View::Cluster {
-        big::draw_caption_above_view(paint, &mut rest, ui, snapshot);
-        draw_narrow(paint, rest.0, ui, snapshot);
-        return;
+        let below = big::draw_caption(paint, rest.0, ui, snapshot);
+        return draw_narrow(paint, below, ui, snapshot);
     }
     if ui.side_panel != SidePanel::Closed {
         let area = rest.0;
         let needed = panels::detail_lines(paint, area.width, ui, snapshot).len();
         let max = (area.height / 2).max(4);
-        let below = rest.take_bottom(u16::try_from(needed).unwrap_or(u16::MAX).clamp(1, max));
+        let below = rest.take_bottom(cells(needed).clamp(1, max));
         panels::draw_details_panel(paint, (rest.take_bottom(1), below), ui, snapshot);
     }
     big::draw(paint, rest.0, ui, snapshot);
@@ -153,14 +144,14 @@ fn draw_overlays(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) -> O
         panels::draw_watch_notice(paint, Rect { height, ..area }, notice);
     }
     let cursor = panels::draw_overlay(paint, Rect { height: area.height - 1, ..area }, ui, snapshot);
-    if let Some(problem) = ui.status.warnings.first().filter(|_| ui.export.is_none()) {
-        ui.frame.hints = panels::draw_warning(paint, RemainingArea(area).take_bottom(1), problem, ui.layer());
+    if ui.export.is_none() {
+        panels::draw_warning(paint, RemainingArea(area).take_bottom(1), ui);
     }
     let class = ui.class.state();
     if class.names == NameVisibility::Hidden {
         hide_names(paint.buffer, &class, ui.glyphs.dot);
     }
-    if ui.glyphs == &ASCII {
+    if ui.glyphs.is_ascii() {
         replace_with_ascii(paint.buffer);
     }
     cursor

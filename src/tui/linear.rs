@@ -57,9 +57,8 @@ impl Repl {
             let steps = pluralize(snapshot.script.steps as u64, "step");
             lines.push(format!("It has a script of {steps}: n does the next."));
         }
-        lines.extend(
-            state::describe_challenge(&snapshot).into_iter().chain(state::describe_attempt(&snapshot)),
-        );
+        lines.extend(state::describe_challenge(&snapshot));
+        lines.extend(state::describe_attempt(&snapshot));
         lines.push("help tells what can be said, status how things stand, quit ends.".into());
         lines.iter().map(|line| to_plain_text(line) + "\n").collect()
     }
@@ -138,9 +137,7 @@ impl Repl {
                 effects.extend(self.ui.type_text(arguments, snapshot));
                 effects.extend(self.ui.on_action(Action::Accept, snapshot));
             }
-            Overlay::Choice(..) | Overlay::Help(_) => {
-                effects.extend(self.choose(name, arguments, snapshot, say));
-            }
+            Overlay::Choice(..) => effects.extend(self.choose(name, arguments, snapshot, say)),
             Overlay::None | Overlay::Question if arguments.is_empty() => {}
             Overlay::None | Overlay::Question => {
                 say(&format!("{name} takes no words: {} was not heeded", quoted(arguments)));

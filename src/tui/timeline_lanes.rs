@@ -9,16 +9,14 @@
 //!    stale read at 2s: how often it returns with other luck
 //! ```
 
-use ratatui::layout::Position;
-
 use crate::{
     base::SimTime,
     lab::{ConditionLane, LaneValue, Snapshot, diagnosis::LuckCurve},
-    terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, cells, wrap},
+    terminal::paint::{ColourRole, Painter, Position, Rect, RemainingArea, cells, wrap},
 };
 
 use super::{
-    registry::{self, Action, KeymapLayer},
+    registry::{Action, main_key},
     scale::TimeScale,
 };
 
@@ -44,10 +42,9 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, snapsh
         draw_lane(paint, rows.take_top(1), scale, (lane, snapshot.end.at));
         let (whole, part) = (paint.glyphs.block, paint.glyphs.levels[3]);
         let legend =
-            format!("  {whole} true  {part} for part of the time  {} for another", key(Action::Track));
-        let line =
-            vec![paint.span(lane.label.to_string(), ColourRole::Text), paint.span(legend, ColourRole::Dim)];
-        paint.line(indented(rows.take_top(1)), 0, &Line::from(line));
+            format!("  {whole} true  {part} for part of the time  {} for another", main_key(Action::Track));
+        let line = paint.mixed_line(&[(&lane.label, ColourRole::Text), (&legend, ColourRole::Dim)]);
+        paint.line(indented(rows.take_top(1)), 0, &line);
     }
     if let Some(curve) = &snapshot.luck_curve {
         draw_curve(paint, rows.take_top(curve_height(screen)), scale, curve);
@@ -55,10 +52,6 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, snapsh
             paint.text(indented(rows.take_top(1)), 0, text, role);
         }
     }
-}
-
-fn key(action: Action) -> String {
-    registry::key_in(KeymapLayer::Main, action).unwrap_or_default()
 }
 
 fn curve_height(screen: Rect) -> u16 {
@@ -69,17 +62,14 @@ fn curve_height(screen: Rect) -> u16 {
 fn caption(curve: &LuckCurve, screen: Rect) -> Vec<(String, ColourRole)> {
     let [heading, mut finding] = curve.sentences();
     if curve.turning_point().is_some() {
-        finding = format!("{finding} {} goes there.", key(Action::TurningPoint));
+        finding = format!("{finding} {} goes there.", main_key(Action::TurningPoint));
     }
-    let with_key = format!("{heading} ({} hides)", key(Action::LuckCurve));
+    let with_key = format!("{heading} ({} hides)", main_key(Action::LuckCurve));
     let heading = if cells(with_key.len()) + INDENT <= screen.width { with_key } else { heading };
-    let rows = |text: &str, role| {
-        wrap(text, screen.width.saturating_sub(INDENT))
-            .into_iter()
-            .map(move |row| (row, role))
-            .collect::<Vec<_>>()
+    let rows = |(text, role): (String, _)| {
+        wrap(&text, screen.width.saturating_sub(INDENT)).into_iter().map(move |row| (row, role))
     };
-    [rows(&heading, ColourRole::Dim), rows(&finding, ColourRole::Text)].concat()
+    [(heading, ColourRole::Dim), (finding, ColourRole::Text)].into_iter().flat_map(rows).collect()
 }
 
 /// Dots stand for the time that the tracker has not reached yet.
@@ -124,7 +114,7 @@ fn draw_curve(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, curve: &Luc
     }
     if let Some(at) = curve.turning_point() {
         let place = Position::new(scale.column(at.at), area.y);
-        paint.cell(place, &key(Action::TurningPoint), paint.style(ColourRole::HintKey));
+        paint.cell(place, &main_key(Action::TurningPoint), paint.style(ColourRole::HintKey));
     }
     for (row, label) in [(0, "100%"), (area.height - 1, "0%")] {
         paint.line_right(area, row, &paint.span_line(label, ColourRole::Dim));

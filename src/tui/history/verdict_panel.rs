@@ -21,9 +21,7 @@ use crate::{
         pluralize,
     },
     histories::HistoryFormat,
-    terminal::paint::{
-        ColourRole, Glyphs, Line, Painter, Rect, RemainingArea, Span, cells, join, wrap_words,
-    },
+    terminal::paint::{ColourRole, Glyphs, Line, Painter, Rect, RemainingArea, cells, join, wrap_words},
     tui::{
         operations::{RowMark, RowSource as _, truncated},
         ui::{ListChoice, ListEntry},
@@ -31,7 +29,7 @@ use crate::{
 };
 
 use super::{
-    rows::{HistoryRows, OperationDetails, OperationIndex, line_range},
+    rows::{ActionOperand, HistoryRows, OperationDetails, OperationIndex, line_range},
     viewer::HistoryViewer,
 };
 
@@ -56,13 +54,9 @@ impl HistoryViewer {
         let imported = &self.rows.imported;
         let how = format!("  {}, read as {}", imported.history.model.name(), imported.format.name());
         let room = usize::from(area.width).saturating_sub(how.len() + 11);
-        let name = paint.clip(&truncated(&imported.name), room);
-        let line = Line::from(vec![
-            paint.span(" laggard ", ColourRole::Title),
-            paint.span(format!(" {name}"), ColourRole::Text),
-            paint.span(how, ColourRole::Dim),
-        ]);
-        paint.line(area, 0, &line);
+        let name = format!(" {}", paint.clip(&truncated(&imported.name), room));
+        let parts = [(" laggard ", ColourRole::Title), (&name, ColourRole::Text), (&how, ColourRole::Dim)];
+        paint.line(area, 0, &paint.mixed_line(&parts));
     }
 
     /// The verdict on the whole history, readable from the back row.
@@ -80,12 +74,12 @@ impl HistoryViewer {
         };
         let sentence = judged.sentence(&self.rows.imported.history);
         let (word, rest) = sentence.split_once(':').unwrap_or((&sentence, ""));
-        let line = Line::from(vec![
-            Span::raw("  "),
-            paint.span(format!("{mark} {}", word.to_uppercase()), role),
-            paint.span(format!(" {rest}"), ColourRole::Text),
-        ]);
-        paint.line(area, 0, &line);
+        let (word, rest) = (format!("{mark} {}", word.to_uppercase()), format!(" {rest}"));
+        paint.line(
+            area,
+            0,
+            &paint.mixed_line(&[("  ", ColourRole::Text), (&word, role), (&rest, ColourRole::Text)]),
+        );
     }
 
     /// The current violation in sentences, or the reason why there is none.
@@ -102,7 +96,7 @@ impl HistoryViewer {
             }
             None => self.status_text().into_iter().collect(),
         };
-        let mark = paint.span(format!(" {} ", paint.glyphs.mark(ColourRole::Advice)), ColourRole::Advice);
+        let mark = paint.bullet(ColourRole::Advice);
         let lines = |sentence: &String| {
             let lines = wrap_words(sentence, (width - 4, width - 4), 3, paint.glyphs.ellipsis);
             paint.hanging_lines(&mark, lines, ColourRole::Text)
@@ -133,7 +127,7 @@ impl HistoryViewer {
         let mut used = 6;
         let more = |left: usize| format!("  and {left} more: E");
         for (shown, object) in self.by_urgency().iter().take(MAX_KEYS).enumerate() {
-            let (sign, word) = verdict_label(self.verdict(*object), paint.glyphs);
+            let (sign, word, role) = verdict_label(self.verdict(*object), paint.glyphs);
             let ObjectHistory { key, .. } = &objects[*object];
             let key = paint.clip(&key.as_ref().map_or_else(|| "(none)".into(), |key| truncated(key)), 16);
             let text = format!(" {sign} {key} {word} ");
@@ -143,11 +137,6 @@ impl HistoryViewer {
                 break;
             }
             used += text.width();
-            let role = self.verdict(*object).map_or(ColourRole::Dim, |verdict| match verdict.overall() {
-                OverallVerdict::Holds => ColourRole::Fresh,
-                OverallVerdict::Violated => ColourRole::Error,
-                OverallVerdict::Unknown => ColourRole::Stale,
-            });
             spans.push(paint.span(text, role));
         }
         let left = objects.len() - (spans.len() - 1);
@@ -176,13 +165,13 @@ impl HistoryViewer {
     pub(crate) fn key_entries(&self, glyphs: &Glyphs) -> Vec<ListEntry> {
         let entry = |object: usize| {
             let verdict = self.verdict(object);
-            let (sign, word) = verdict_label(verdict, glyphs);
+            let (sign, word, _) = verdict_label(verdict, glyphs);
             let why = verdict.and_then(|verdict| verdict.reason(self.budget));
             let why = why.map_or_else(String::new, |why| format!(": {why}"));
             let ObjectHistory { key, operations } = &self.rows.imported.history.objects[object];
             let key = key.as_ref().map_or_else(|| "the only key".to_owned(), |key| truncated(key));
             let text = format!("{key}: {}{why}", pluralize(operations.len() as u64, "operation"));
-            ListEntry::new(ListChoice::Index(object), format!("{sign} {word}"), text)
+            ListEntry::new(ListChoice::HistoryKey(object), format!("{sign} {word}"), text)
         };
         self.by_urgency().into_iter().map(entry).collect()
     }
@@ -194,24 +183,25 @@ impl HistoryViewer {
     /// All keys, sorted by verdict: violated, unknown, holds.
     fn by_urgency(&self) -> Vec<usize> {
         let mut order: Vec<usize> = (0..self.rows.imported.history.objects.len()).collect();
-        order.sort_by_key(|object| {
-            self.verdict(*object).map_or(0, |verdict| match verdict.overall() {
-                OverallVerdict::Violated => 0,
-                OverallVerdict::Unknown => 1,
-                OverallVerdict::Holds => 2,
-            })
+        order.sort_by_key(|object| match self.verdict(*object).map(ObjectVerdict::overall) {
+            None | Some(OverallVerdict::Violated) => 0,
+            Some(OverallVerdict::Unknown) => 1,
+            Some(OverallVerdict::Holds) => 2,
         });
         order
     }
 }
 
-/// A glyph and a word.
-fn verdict_label(verdict: Option<&ObjectVerdict>, glyphs: &Glyphs) -> (&'static str, &'static str) {
+/// A glyph, a word and their colour.
+fn verdict_label(
+    verdict: Option<&ObjectVerdict>,
+    glyphs: &Glyphs,
+) -> (&'static str, &'static str, ColourRole) {
     match verdict.map(ObjectVerdict::overall) {
-        None => (glyphs.dot, "not judged yet"),
-        Some(OverallVerdict::Holds) => (glyphs.check_marks.0, "holds"),
-        Some(OverallVerdict::Violated) => (glyphs.check_marks.1, "violated"),
-        Some(OverallVerdict::Unknown) => ("?", "unknown"),
+        None => (glyphs.dot, "not judged yet", ColourRole::Dim),
+        Some(OverallVerdict::Holds) => (glyphs.check_marks.0, "holds", ColourRole::Fresh),
+        Some(OverallVerdict::Violated) => (glyphs.check_marks.1, "violated", ColourRole::Error),
+        Some(OverallVerdict::Unknown) => ("?", "unknown", ColourRole::Stale),
     }
 }
 
@@ -246,8 +236,7 @@ impl HistoryRows {
         let same = |object: &&ObjectHistory| object.key.as_ref() == details.key;
         let Some(object) = history.objects.iter().find(same) else { return String::new() };
         let overlaps = |operation: &&Operation| {
-            operation.invoked <= details.returned.unwrap_or(u64::MAX)
-                && operation.returned.is_none_or(|returned| returned >= details.invoked)
+            operation.returned.is_none_or(|returned| returned >= details.invoked)
                 && operation.lines != details.lines
         };
         // Operations are sorted by invocation: those after the end of this one do not overlap.
@@ -255,7 +244,9 @@ impl HistoryRows {
         let begun = object.operations.partition_point(|operation| operation.invoked <= end);
         let overlapping: Vec<&Operation> = object.operations[..begun].iter().filter(overlaps).collect();
         let name = |operation: &&Operation| {
-            let (what, process) = (truncated(&Invocation(operation)), truncated(&operation.process));
+            let what =
+                truncated(&format_args!("{} {}", operation.function, ActionOperand(&operation.action)));
+            let process = truncated(&operation.process);
             format!("{what} ({}, process {process})", line_range(operation.lines))
         };
         let named = join(overlapping.iter().take(MAX_NAMED).map(name), "; ");
@@ -264,26 +255,6 @@ impl HistoryRows {
             0 => format!("Concurrent with nothing{on_key}: its order to all others is fixed."),
             1..=MAX_NAMED => format!("Concurrent{on_key} with {named}."),
             count => format!("Concurrent{on_key} with {named}; and {} more.", count - MAX_NAMED),
-        }
-    }
-}
-
-/// Displays an operation without its outcome.
-struct Invocation<'a>(&'a Operation);
-
-impl std::fmt::Display for Invocation<'_> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        use crate::check::history::ObjectAction;
-        write!(f, "{} ", self.0.function)?;
-        match &self.0.action {
-            ObjectAction::Read(value)
-            | ObjectAction::Write(value)
-            | ObjectAction::Add(value)
-            | ObjectAction::Remove(value) => {
-                write!(f, "{value}")
-            }
-            ObjectAction::Cas(from, to) => write!(f, "{from} {to}"),
-            ObjectAction::Append(text) => write!(f, "{text:?}"),
         }
     }
 }

@@ -18,24 +18,20 @@ pub enum KeyChord {
 }
 
 impl KeyChord {
-    /// The index of the pressed character in a range.
-    pub(super) fn offset_in_range(self, press: KeyPress) -> u8 {
-        match (self, press.typed_char()) {
-            (Self::Range(first, _), Some(character)) => {
-                u8::try_from(u32::from(character).saturating_sub(u32::from(first))).unwrap_or(u8::MAX)
-            }
-            _ => 0,
-        }
+    /// The index of a character in a range; `None` outside it, and for other chords.
+    pub(super) fn offset_in_range(self, character: char) -> Option<u8> {
+        let Self::Range(first, last) = self else { return None };
+        (first..=last).position(|it| it == character)?.try_into().ok()
     }
 
-    pub(super) fn matches(self, press: KeyPress) -> bool {
-        match self {
-            Self::Key(code) => press == KeyPress { code, modifiers: KeyModifiers::NONE },
-            Self::Control(letter) => {
-                press == KeyPress { code: KeyCode::Char(letter), modifiers: KeyModifiers::CONTROL }
-            }
-            Self::Range(first, last) => press.typed_char().is_some_and(|c| (first..=last).contains(&c)),
-        }
+    /// `None` if the press is another key. All but a range have the offset 0.
+    pub(super) fn offset_of(self, press: KeyPress) -> Option<u8> {
+        let (code, modifiers) = match self {
+            Self::Key(code) => (code, KeyModifiers::NONE),
+            Self::Control(letter) => (KeyCode::Char(letter), KeyModifiers::CONTROL),
+            Self::Range(..) => return self.offset_in_range(press.typed_char()?),
+        };
+        (press == KeyPress { code, modifiers }).then_some(0)
     }
 }
 
@@ -101,42 +97,31 @@ impl KeyPress {
     }
 }
 
-/// One layer has the keyboard at a time. It binds each key to one action.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum KeymapLayer {
-    /// Most keys.
-    Main,
-    /// A line being typed. Keys without an action are text.
-    Prompt,
-    /// A list, filtered by typing. Keys without an action are text.
-    Choice,
-    /// A list of actions, searched by typing. Enter runs one.
-    Help,
-    /// A question to the class.
-    Question,
-    /// The table of operations. Its keys come before those of `Main`.
-    Operations,
-    /// The operations of an imported history.
-    History,
-    /// A presenter's remote. Its few keys come before those of `Main`.
-    Remote,
-    /// A question to the class, while a remote is in use.
-    RemoteQuestion,
+choices! {
+    /// One layer has the keyboard at a time. It binds each key to one action.
+    pub enum KeymapLayer {
+        /// Most keys.
+        Main,
+        /// A line being typed. Keys without an action are text.
+        Prompt,
+        /// A list, filtered by typing. Keys without an action are text.
+        Choice,
+        /// A list of actions, searched by typing. Enter runs one.
+        Help,
+        /// A question to the class.
+        Question,
+        /// The table of operations. Its keys come before those of `Main`.
+        Operations,
+        /// The operations of an imported history.
+        History,
+        /// A presenter's remote. Its few keys come before those of `Main`.
+        Remote,
+        /// A question to the class, while a remote is in use.
+        RemoteQuestion,
+    }
 }
 
 impl KeymapLayer {
-    pub const ALL: [Self; 9] = [
-        Self::Main,
-        Self::Prompt,
-        Self::Choice,
-        Self::Help,
-        Self::Question,
-        Self::Operations,
-        Self::History,
-        Self::Remote,
-        Self::RemoteQuestion,
-    ];
-
     /// The layer that takes the keys which this one does not bind.
     pub(super) fn fallback(self) -> Option<Self> {
         match self {

@@ -4,7 +4,7 @@ mod state;
 
 use crate::{
     lab::{LaboratoryRequest, Snapshot},
-    terminal::paint::{Painter, Position, Rect, cells, join},
+    terminal::paint::{Painter, Position, Rect, RemainingArea, cells, join},
     tui::{
         operations::{self, FILTER_BATCH, RowAreas, RowSource as _},
         registry::Action,
@@ -13,7 +13,7 @@ use crate::{
 };
 
 use super::definition::{Dock, ViewDefinition};
-pub(crate) use state::{ExplanationPanel, OperationRows, OperationsViewState};
+pub(crate) use state::{OperationRows, OperationsViewState};
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
     dock: Dock::Across,
@@ -63,22 +63,19 @@ fn title(ui: &Ui, snapshot: &Snapshot) -> String {
 /// Returns the positions of the rows.
 fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) -> RowAreas {
     let searches = ui.views.operations.is_searching();
-    let OperationsViewState { table, panel, imported, .. } = &mut ui.views.operations;
+    let OperationsViewState { table, is_explaining, imported, .. } = &mut ui.views.operations;
     let shown = OperationRows::of(imported.as_ref(), snapshot);
-    let mut above = area;
-    if *panel == ExplanationPanel::Open {
+    let mut rest = RemainingArea(area);
+    if *is_explaining {
         let lines = paint.bullet_lines(area.width, &shown.describe(table.selected(shown.rows())));
         let max = (area.height * 3 / 5).max(2).min(area.height.saturating_sub(3));
-        let height = cells(lines.len() + 1).min(max);
-        above.height -= height;
-        let rule = Rect { y: above.bottom(), height: height.min(1), ..area };
+        let mut below = RemainingArea(rest.take_bottom(cells(lines.len() + 1).min(max)));
         let title = match shown {
             OperationRows::Run(_) => "the chosen operation (Enter again: go there, e: why, Esc closes)",
             OperationRows::Imported(_) => "the chosen operation (Esc closes)",
         };
-        paint.rule(rule, title);
-        let below = Rect { y: rule.bottom(), height: height.saturating_sub(1), ..area };
-        paint.lines(below, &lines);
+        paint.rule(below.take_top(1), title);
+        paint.lines(below.0, &lines);
     }
     let nothing = if shown.rows().count() == 0 {
         "nobody has read or written yet: w writes, r reads"
@@ -87,7 +84,7 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) -
     } else {
         "nothing matches; / changes the filter, Esc drops it"
     };
-    operations::draw(paint, above, shown.rows(), table, nothing)
+    operations::draw(paint, rest.0, shown.rows(), table, nothing)
 }
 
 impl Ui {
@@ -100,7 +97,7 @@ impl Ui {
 
     /// Handles an action of the table; `None` for other actions.
     pub(crate) fn on_table_action(&mut self, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
-        let OperationsViewState { table, panel, imported, .. } = &mut self.views.operations;
+        let OperationsViewState { table, is_explaining, imported, .. } = &mut self.views.operations;
         let shown = OperationRows::of(imported.as_ref(), snapshot);
         let rows = shown.rows();
         match action {
@@ -110,8 +107,8 @@ impl Ui {
             Action::PageDown => table.move_pages(rows, 1),
             Action::ToFirst => table.move_selection(rows, isize::MIN),
             Action::ToLast => table.move_selection(rows, isize::MAX),
-            Action::Inspect if *panel == ExplanationPanel::Closed => *panel = ExplanationPanel::Open,
-            Action::Close if *panel == ExplanationPanel::Open => *panel = ExplanationPanel::Closed,
+            Action::Inspect if !*is_explaining => *is_explaining = true,
+            Action::Close if *is_explaining => *is_explaining = false,
             Action::Close if table.is_filtered() => table.set_filter(""),
             _ if imported.is_some() => return self.handle_history_action(action),
             Action::Inspect => return Some(self.go_to_operation(snapshot)),
@@ -123,7 +120,7 @@ impl Ui {
 
     /// Handles an action that only an imported history has.
     fn handle_history_action(&mut self, action: Action) -> Option<Vec<Effect>> {
-        let OperationsViewState { table, panel, imported, .. } = &mut self.views.operations;
+        let OperationsViewState { table, is_explaining, imported, .. } = &mut self.views.operations;
         let imported = imported.as_mut()?;
         let here = table.selected(&imported.rows);
         let jump = match action {
@@ -133,19 +130,17 @@ impl Ui {
             Action::PreviousEvidence => imported.find_evidence(here, -1),
             Action::Close => Err("nothing is open; q quits".into()),
             Action::Inspect => {
-                *panel = ExplanationPanel::Closed;
+                *is_explaining = false;
                 return Some(Vec::new());
             }
             _ => return None,
         };
-        match jump {
-            Ok((row, status)) => {
-                table.select(&imported.rows, row);
-                self.status.show(status);
-            }
-            Err(why) => self.status.refuse(why),
-        }
-        Some(Vec::new())
+        let (row, status) = match jump {
+            Ok(found) => found,
+            Err(why) => return Some(self.refuse_action(why)),
+        };
+        table.select(&imported.rows, row);
+        Some(self.done(status))
     }
 
     /// Selects a key of an imported history.

@@ -19,12 +19,12 @@ use crate::{
         chart::{FaultInterval, VisibleValue},
     },
     terminal::paint::{ColourRole, Line, Painter, Position, Rect, bold, cells, join},
-    tui::{outage_label::OutageLabel, registry::Action, ui::Ui},
+    tui::{outage_label::OutageLabel, ui::Ui},
 };
 
 use super::{
     definition::{Dock, ViewDefinition},
-    space_time::{DiagramContext, LaneLayout, lane_layout::LaneOptions, lanes, time_span},
+    space_time::{DiagramContext, LaneLayout, lanes, time_span},
 };
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
@@ -34,10 +34,7 @@ pub(super) const VIEW: ViewDefinition = ViewDefinition {
         ui.title_with_keys(&format!("versions of {key}, {} across", versions_time_span(ui, snapshot)), keys)
     }),
     draw: |paint, area, ui, snapshot| ui.frame.lanes = draw(paint, area, ui, snapshot),
-    on_action: |ui, action, snapshot| match action {
-        Action::Left | Action::Right | Action::Up | Action::Down => Some(ui.scrub(action, snapshot)),
-        _ => None,
-    },
+    on_action: Ui::scrub,
     on_click: Ui::click_diagram,
     copy: |ui, snapshot| Some(("what each replica showed, and when".into(), describe_versions(ui, snapshot))),
     ..ViewDefinition::DEFAULT
@@ -54,8 +51,8 @@ const ROWS_PER_LANE: u16 = 2;
 fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> Option<LaneLayout> {
     let chart = &*snapshot.diagram(versions_time_span(ui, snapshot));
     let body = Rect { height: area.height.saturating_sub(2), ..area };
-    let none = LaneOptions { clients: &BTreeSet::new(), max_gap: ROWS_PER_LANE };
-    let layout = LaneLayout::new(body, (ui.selection.replica, ui.selection.client, snapshot), chart, none)?;
+    let selected = (ui.selection.replica, ui.selection.client, snapshot);
+    let layout = LaneLayout::new(body, selected, chart, &BTreeSet::new(), ROWS_PER_LANE)?;
     let ctx = DiagramContext { chart, snapshot, ui, layout: &layout, cone: None };
     for (node, row) in &layout.nodes {
         lanes::draw_label(paint, &ctx, *node, *row);
@@ -71,16 +68,15 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> Op
         }
     }
     let end = layout.lane_rows().end.max(draw_other_keys(paint, &ctx, body));
-    chart.bars.iter().for_each(|bar| lanes::draw_outage(paint, &ctx, bar));
-    lanes::draw_partitions(paint, &ctx);
+    lanes::draw_faults(paint, &ctx);
     lanes::draw_playhead(paint, &ctx, layout.lane_rows().start..end);
     lanes::draw_axis(paint, Rect { y: body.bottom(), height: 1, ..area }, &ctx);
-    let stale = paint.glyphs.mark(ColourRole::Stale).repeat(2);
-    let legend = Line::from(vec![
-        paint.span(format!(" {stale}"), ColourRole::Stale),
-        paint.span(" stale: a newer write was acknowledged   ", ColourRole::Dim),
-        paint.span("+1s", ColourRole::Text),
-        paint.span(" after the first replica", ColourRole::Dim),
+    let stale = format!(" {}", paint.glyphs.mark(ColourRole::Stale).repeat(2));
+    let legend = paint.mixed_line(&[
+        (&stale, ColourRole::Stale),
+        (" stale: a newer write was acknowledged   ", ColourRole::Dim),
+        ("+1s", ColourRole::Text),
+        (" after the first replica", ColourRole::Dim),
     ]);
     paint.line(area, body.height + 1, &legend);
     Some(layout)
@@ -133,17 +129,13 @@ fn draw_periods(
         let behind = stale.map_or(end..end, |(since, until)| {
             layout.column(since).max(from)..until.map_or(end, |until| layout.column(until) + 1).min(end)
         });
-        let style = match &holding.value {
-            Some(value) => paint.theme.value(value),
-            None => paint.style(ColourRole::Dim),
-        };
-        for x in from..end {
-            let (glyph, style) = if behind.contains(&x) {
-                (paint.glyphs.mark(ColourRole::Stale), paint.style(ColourRole::Stale))
+        let style = holding.value.as_ref().map_or(paint.style(ColourRole::Dim), |it| paint.theme.value(it));
+        for at in (from..end).map(|x| Position::new(x, row)) {
+            if behind.contains(&at.x) {
+                paint.mark_cell(at, ColourRole::Stale);
             } else {
-                (paint.glyphs.line.0, style)
-            };
-            paint.cell(Position::new(x, row), glyph, style);
+                paint.cell(at, paint.glyphs.line.0, style);
+            }
         }
         let shape = holding.value.as_deref().map_or(paint.glyphs.dot, |value| paint.shape(value));
         let name = format!("{shape} {} ", name(holding));
