@@ -12,7 +12,7 @@
 use crate::{
     base::{ClientId, NodeId},
     data::KeyState,
-    lab::{LastKnownState, Observer, ReportKind, Snapshot},
+    lab::{LastKnownState, Observer, ObserverKnowledge, ReportKind, Snapshot},
     sim::NodeStatus,
     terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, Span, bold, inside, join, narrowed},
 };
@@ -46,7 +46,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &
             return paint.paragraph((rest.0, 1), 1, &text, ColourRole::Text);
         }
     };
-    let fog = Fog { observer, known: &known, ui, snapshot };
+    let fog = Fog { observer, known: &known, is_complete, ui, snapshot };
     let line = match observer {
         Observer::Client(client) => fog.client_headline(paint, client),
         Observer::Replica(node) if snapshot.view.replicas[node.index()].status == NodeStatus::Up => {
@@ -75,6 +75,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &
 struct Fog<'a> {
     observer: Observer,
     known: &'a [LastKnownState],
+    is_complete: bool,
     ui: &'a Ui,
     snapshot: &'a Snapshot,
 }
@@ -98,7 +99,7 @@ impl Fog<'_> {
             let more = if down.len() > MAX_NAMES { " and others" } else { "" };
             spans.push(paint.span(format!("   believes down: {names}{more}"), ColourRole::Text));
         }
-        headline(paint, spans)
+        self.headline(paint, spans)
     }
 
     /// How many replicas answered a client, what it waits for, and which writes its session has.
@@ -118,15 +119,18 @@ impl Fog<'_> {
         if let Some((_, writes)) = session.filter(|(_, writes)| !writes.is_empty()) {
             parts.push(format!("its session has {}", join(writes.iter().take(3), " ")));
         }
-        if operations.forgotten() > 0 {
-            parts.push("long ago is forgotten".into());
-        }
-        headline(paint, vec![Span::raw(parts.join("   "))])
+        self.headline(paint, vec![Span::raw(parts.join("   "))])
+    }
+
+    fn headline(&self, paint: &Painter<'_>, rest: Vec<Span<'static>>) -> Line<'static> {
+        let label = Span::styled(" FOG ", bold(paint.style(ColourRole::Selected)));
+        let forgotten = (!self.is_complete).then(|| Span::raw("   long ago is forgotten"));
+        [Span::raw(" "), label].into_iter().chain(rest).chain(forgotten).collect()
     }
 
     /// The most important line first: small cards have no room for more.
     fn card_lines(&self, paint: &Painter<'_>, node: NodeId, width: usize) -> Vec<Line<'static>> {
-        let Self { observer, known, ui, snapshot } = *self;
+        let Self { observer, known, ui, snapshot, .. } = *self;
         let dim = |text: &str| paint.span_line(text, ColourRole::Dim);
         let (ctx, mut lines) =
             (CardContext { ui, snapshot, node }, self.last_report_lines(paint, node, width));
@@ -159,7 +163,8 @@ impl Fog<'_> {
         let LastKnownState { last_message_at, report } = &self.known[node.index()];
         let wrote = report.as_ref().is_some_and(|report| report.kind == ReportKind::Acknowledges);
         let (says, hears, never) = match self.observer {
-            Observer::Replica(_) => ("said", "heard", "never heard of"),
+            Observer::Replica(_) if self.is_complete => ("said", "heard", "never heard of"),
+            Observer::Replica(_) => ("said", "heard", "silent lately"),
             Observer::Client(_) => (if wrote { "took it" } else { "read" }, "answered", "no answer from it"),
         };
         let dim = |text: &str| paint.span_line(text, ColourRole::Dim);
@@ -187,11 +192,6 @@ fn draw_tile(paint: &mut Painter<'_>, area: Rect, ctx: CardContext<'_>, lines: V
     }
     spans.extend(lines.into_iter().take(1).flatten());
     paint.line(area, 0, &Line::from(spans));
-}
-
-fn headline(paint: &Painter<'_>, rest: Vec<Span<'static>>) -> Line<'static> {
-    let label = Span::styled(" FOG ", bold(paint.style(ColourRole::Selected)));
-    [Span::raw(" "), label].into_iter().chain(rest).collect()
 }
 
 fn value_spans(paint: &Painter<'_>, held: &KeyState, width: usize) -> Vec<Span<'static>> {

@@ -110,7 +110,7 @@ impl KeyHistory {
         let (since, steps) =
             forgotten.map_or((first_ack, 0), |(since, steps, _)| (first_ack.min(*since), *steps));
         let missing = versions().map(|version| version.id).collect();
-        Some(Staleness { versions: steps + count_steps(versions()), since, missing })
+        Some(Staleness { versions: steps + count_steps(versions), since, missing })
     }
 
     /// The initial value, if `held` lacks it. Every written value is newer, but a counter or a set adds to it.
@@ -161,10 +161,10 @@ fn includes(held: &KeyState, record: &WriteRecord) -> bool {
 }
 
 /// Concurrent versions count as one step.
-fn count_steps<'a>(versions: impl Iterator<Item = &'a Arc<Version>> + Clone) -> u64 {
+fn count_steps<'a, I: Iterator<Item = &'a Arc<Version>>>(versions: impl Fn() -> I) -> u64 {
     let (mut steps, mut first_of_step) = (0, 0);
-    for (index, version) in versions.clone().enumerate() {
-        let mut step = versions.clone().take(index).skip(first_of_step);
+    for (index, version) in versions().enumerate() {
+        let mut step = versions().take(index).skip(first_of_step);
         if index == 0 || step.any(|earlier| version.context.covers(earlier.dot)) {
             (steps, first_of_step) = (steps + 1, index);
         }
