@@ -3,12 +3,17 @@
 use std::time::Duration;
 
 /// CPU time of this thread; wall time where the system does not tell.
-#[expect(clippy::disallowed_methods, reason = "a benchmark measures real time")]
 pub(crate) fn cpu_time() -> Duration {
-    static START: std::sync::OnceLock<std::time::Instant> = std::sync::OnceLock::new();
     let schedule = std::fs::read_to_string("/proc/thread-self/schedstat").ok();
     let on_cpu = schedule.and_then(|text| text.split(' ').next()?.parse().ok());
-    on_cpu.map_or_else(|| START.get_or_init(std::time::Instant::now).elapsed(), Duration::from_nanos)
+    on_cpu.map_or_else(wall_time, Duration::from_nanos)
+}
+
+/// For short spans: CPU time advances only every 4 ms.
+#[expect(clippy::disallowed_methods, reason = "a benchmark measures real time")]
+pub(crate) fn wall_time() -> Duration {
+    static START: std::sync::OnceLock<std::time::Instant> = std::sync::OnceLock::new();
+    START.get_or_init(std::time::Instant::now).elapsed()
 }
 
 /// The middle one; the values are sorted afterwards.

@@ -11,7 +11,7 @@ mod w1;
 
 use std::{hint::black_box, sync::Arc, time::Duration};
 
-use clock::{cpu_time, median};
+use clock::{cpu_time, median, wall_time};
 use laggard::{
     base::{NodeId, Probability, RandomPurpose, RunPosition, Seed, SimDuration, SimTime},
     lab::{self, ClockState, Laboratory, LaboratoryOptions, StaleReadAction, Timeline},
@@ -344,9 +344,9 @@ fn measure_seeks() {
     let mut stream = Seed(7).stream(RandomPurpose::Workload, [0, 0]);
     let mut seek = |_| {
         let to = positions[stream.index(positions.len())];
-        let start = cpu_time();
+        let start = wall_time();
         timeline.seek(to);
-        cpu_time().saturating_sub(start).as_secs_f64() * 1e3
+        wall_time().saturating_sub(start).as_secs_f64() * 1e3
     };
     let mut times: Vec<f64> = (0..200).map(&mut seek).collect();
     let middle = median(&mut times);

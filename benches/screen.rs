@@ -6,11 +6,12 @@
 //! snapshot, the picture, and the space-time diagram where that is shown. Nothing here fails on time.
 #![expect(clippy::print_stdout, reason = "a benchmark prints its table")]
 
+#[expect(dead_code, reason = "frames are too short for CPU time")]
 mod clock;
 
 use std::{sync::Arc, time::Duration};
 
-use clock::{cpu_time, median};
+use clock::{median, wall_time};
 use laggard::{
     action::{AntiEntropy, AntiEntropyMode, DigestKind},
     base::{KeyId, Probability, RandomPurpose, Seed, SimDuration, SimTime},
@@ -38,7 +39,9 @@ const SEEK_STEPS: u64 = 100_000;
 fn main() {
     let quick = std::env::args().any(|argument| argument == "--quick");
     let frames = if quick { 20 } else { 100 };
-    measure_frames(frames);
+    if std::env::args().all(|argument| argument != "--seeks") {
+        measure_frames(frames);
+    }
     measure_seeks(if quick { 50 } else { 300 });
 }
 
@@ -129,9 +132,9 @@ struct Times(Vec<f64>);
 
 impl Times {
     fn take<T>(&mut self, act: impl FnOnce() -> T) -> T {
-        let start = cpu_time();
+        let start = wall_time();
         let result = act();
-        self.0.push(cpu_time().saturating_sub(start).as_secs_f64() * 1e3);
+        self.0.push(wall_time().saturating_sub(start).as_secs_f64() * 1e3);
         result
     }
 

@@ -36,6 +36,11 @@ impl SharedOperation {
         operation.clone().into()
     }
 
+    /// False also for an update of a counter or a set.
+    pub fn writes_value(&self) -> bool {
+        matches!(self.0, OperationForm::Number(..)) || matches!(**self, KeyOperation::Write { .. })
+    }
+
     #[inline]
     pub fn is_read(&self) -> bool {
         matches!(self.0, OperationForm::Read)

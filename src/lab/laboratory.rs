@@ -119,8 +119,12 @@ impl Laboratory {
         self.advance_comparison(self.slice.map_or(usize::MAX, |slice| 3 * slice));
         let other_run = self.comparison.as_mut().filter(|run| !run.lags());
         let comparison = other_run.map(|run| Arc::new(run.snapshot(&self.timeline, self.focus, self.clock)));
-        let (ledger, simulation) = (self.timeline.ledger(), self.timeline.simulation());
-        let history = (self.timeline.history(), self.timeline.generation());
+        let instant = Snapshot::of(&self.timeline, self.focus, &mut self.cache);
+        let run = &instant.run;
+        // The judge must see new operations before the run forgets them. It has seen those of the past.
+        if !run.is_in_past() {
+            self.judge.follow((run.history(), run.generation()), run.simulation());
+        }
         Snapshot {
             focus_changes: self.focus_changes,
             explained: self.diagnoses.explained,
@@ -135,12 +139,12 @@ impl Laboratory {
             replay_status: self.replay_status(),
             reload_report: self.reload_report.clone(),
             breakpoint: self.breakpoint.map(|breakpoint| breakpoint.kind),
-            verdicts: self.judge.verdicts(history, ledger, simulation),
+            verdicts: super::snapshot::verdicts_on_demand(run, self.judge.clone()),
             notification: self.notification.clone(),
             comparison,
             condition_lane: self.tracker.as_ref().map(|tracker| tracker.lane.clone()),
             luck_curve: self.survey.as_ref().map(|survey| survey.curve().clone()),
-            ..Snapshot::of(&self.timeline, self.focus, &mut self.cache)
+            ..instant
         }
     }
 

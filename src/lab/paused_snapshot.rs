@@ -4,7 +4,7 @@ use super::{
     ClockState, CompareWith, Comparison, LessonPrompt, Snapshot, Timeline, comparison::ComparisonRun,
     snapshot_cache::SnapshotCache,
 };
-use crate::{base::KeyId, check::ConsistencyChecker, scenario::PresetChange};
+use crate::{base::KeyId, scenario::PresetChange};
 
 /// Makes many snapshots of one line, more cheaply than [`paused_snapshot`].
 #[derive(Debug, Default)]
@@ -13,10 +13,7 @@ pub struct SnapshotSeries(SnapshotCache);
 impl SnapshotSeries {
     pub fn take(&mut self, timeline: &Timeline, focus: KeyId) -> Snapshot {
         self.0.forget_past();
-        let history = (timeline.history(), timeline.generation());
-        let verdicts =
-            ConsistencyChecker::default().verdicts(history, timeline.ledger(), timeline.simulation());
-        Snapshot { verdicts, ..Snapshot::of(timeline, focus, &mut self.0) }
+        Snapshot::of(timeline, focus, &mut self.0)
     }
 }
 

@@ -14,7 +14,8 @@ use crate::{
     action::{KeyOperation, RoutingPolicy},
     base::{KeyId, LazyValue, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId, ZoneId},
     check::{
-        AnomalyKind, ForecastResult, Loss, PropertyVerdict, Staleness, Tally, WriteOutcome,
+        AnomalyKind, ConsistencyChecker, ForecastResult, Loss, PropertyVerdict, Staleness, Tally,
+        WriteOutcome,
         run_history::{RunHistory, RunOperation},
     },
     data::{KeyState, VersionVector},
@@ -63,7 +64,7 @@ pub struct Snapshot {
     pub dropped_messages: LazyValue<Vec<DroppedMessage>>,
     /// Newest first.
     pub events: Arc<[EventLine]>,
-    pub verdicts: Vec<PropertyVerdict>,
+    pub verdicts: LazyValue<Vec<PropertyVerdict>>,
     /// The replica and the key that a request asked about, and the answer in sentences.
     pub explained: Option<(NodeId, KeyId)>,
     pub explanation: Explanation,
@@ -250,7 +251,7 @@ impl Snapshot {
             write_outcomes: on_demand(&run, write_outcomes),
             dropped_messages: on_demand(&run, recent_drops),
             events: cache.events.of(timeline),
-            verdicts: Vec::new(),
+            verdicts: verdicts_on_demand(&run, ConsistencyChecker::default()),
             explained: None,
             explanation: Explanation::default(),
             told_read: None,
@@ -448,6 +449,15 @@ fn on_demand<T: Send + Sync + 'static>(
 ) -> LazyValue<T> {
     let run = Arc::clone(run);
     LazyValue::new(move || answer(&run))
+}
+
+pub(super) fn verdicts_on_demand(
+    run: &Arc<Timeline>,
+    checker: ConsistencyChecker,
+) -> LazyValue<Vec<PropertyVerdict>> {
+    on_demand(run, move |run| {
+        checker.clone().verdicts((run.history(), run.generation()), run.ledger(), run.simulation())
+    })
 }
 
 fn write_outcomes(timeline: &Timeline) -> BTreeMap<OperationId, WriteOutcome> {

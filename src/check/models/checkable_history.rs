@@ -15,7 +15,7 @@ use crate::{
         run_history::{FirstReturns, RunHistory, RunOperation, writer_at},
         summary::skipped_text,
     },
-    data::{Value, ValueKind},
+    data::ValueKind,
     sim::{self, Simulation},
 };
 
@@ -65,13 +65,13 @@ impl<'a> CheckableHistory<'a> {
         }
         let first = FirstReturns::of(history);
         for (number, operation) in (self.forgotten..).zip(history.operations.iter()) {
-            let action = match (&*operation.act, operation.write(), operation.outcome()) {
-                (KeyOperation::Write { .. }, Some(id), HistoryOutcome::Ok | HistoryOutcome::Unknown) => {
+            let action = match (operation.write(), operation.outcome()) {
+                (Some(id), HistoryOutcome::Ok | HistoryOutcome::Unknown) if operation.act.writes_value() => {
                     writes.insert(id, self.calls.len());
                     RegisterAction::Write
                 }
                 // The write that it read is looked up once all writes are known.
-                (KeyOperation::Read, _, HistoryOutcome::Ok) => RegisterAction::Read(None),
+                (_, HistoryOutcome::Ok) if operation.act.is_read() => RegisterAction::Read(None),
                 _ => continue,
             };
             let known = operation.outcome() == HistoryOutcome::Ok;
@@ -277,9 +277,7 @@ fn first_deletes(history: &RunHistory) -> BTreeMap<KeyId, RunPosition> {
     let mut first: BTreeMap<KeyId, RunPosition> = BTreeMap::new();
     for operation in history.operations.iter().filter(|operation| operation.outcome() != HistoryOutcome::Fail)
     {
-        if let (KeyOperation::Write { value: Value::Tombstone, .. }, Some(accepted)) =
-            (&*operation.act, &operation.accepted)
-        {
+        if let Some(accepted) = operation.accepted.as_ref().filter(|it| it.version.value.is_tombstone()) {
             let first = first.entry(operation.key).or_insert(accepted.at);
             *first = accepted.at.min(*first);
         }

@@ -70,7 +70,7 @@ impl ConsistencyChecker {
         simulation: &Simulation,
     ) -> Vec<PropertyVerdict> {
         let mut all = ledger.verdicts(simulation);
-        for judged in self.model_verdicts((history, line), simulation) {
+        for judged in self.follow((history, line), simulation) {
             if let Some(known) = all.iter_mut().find(|other| other.subject == judged.subject) {
                 *known = judged;
                 continue;
@@ -109,7 +109,8 @@ impl ConsistencyChecker {
         }
     }
 
-    fn model_verdicts(
+    /// The verdicts of the models alone. Violations stay known when the run has forgotten their operations.
+    pub fn follow(
         &mut self,
         (history, line): (&RunHistory, u64),
         simulation: &Simulation,

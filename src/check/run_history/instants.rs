@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 
 use super::{RunHistory, RunOperation};
 use crate::{
-    action::KeyOperation,
     base::{NodeId, SimTime},
     sim::Simulation,
 };
@@ -33,14 +32,13 @@ impl FirstReturns {
     /// The operation comes after all that returned before this number, also those of other clients.
     pub(in crate::check) fn earliest(&self, operation: &RunOperation) -> u64 {
         let invoked = operation.invoked;
-        let first =
-            self.0.get(&invoked.at.at).filter(|_| matches!(*operation.act, KeyOperation::Write { .. }));
+        let first = self.0.get(&invoked.at.at).filter(|_| operation.act.writes_value());
         first.map_or(invoked.order, |first| invoked.order.min(*first))
     }
 }
 
 /// The replica at which a client wrote, if it counts as another writer at each replica.
 pub(in crate::check) fn writer_at(operation: &RunOperation, simulation: &Simulation) -> Option<NodeId> {
-    let is_write = matches!(*operation.act, KeyOperation::Write { .. });
+    let is_write = operation.act.writes_value();
     operation.contacts.last().copied().filter(|_| is_write && simulation.is_keyboard(operation.client))
 }
