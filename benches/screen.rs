@@ -1,6 +1,6 @@
-//! What a picture costs, and how soon a seek is on the screen: `cargo bench --bench screen [-- --quick]`.
+//! What a picture costs, and how soon a seek is on the screen: `cargo bench --bench screen [-- --quick] [--seeks]`.
 //!
-//! CPU time of one thread, in milliseconds. A *frame* is the picture built and the difference to the last one written
+//! Time by the clock, in milliseconds. A *frame* is the picture built and the difference to the last one written
 //! into memory; a *snapshot* is what the actor hands out for it. The first frame of a snapshot computes
 //! the answers that it needs. A *seek* is from the key to the bytes: the journey, the
 //! snapshot, the picture, and the space-time diagram where that is shown. Nothing here fails on time.

@@ -1,5 +1,7 @@
 //! What is kept of a very long run, and lines that are played again in slices.
 
+mod busy_runs;
+
 use std::sync::Arc;
 
 use super::*;
