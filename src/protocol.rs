@@ -2,10 +2,10 @@
 //! in, and carries out the [`ReplicaOutput`]s that come back.
 //!
 //! ```text
-//! handle_request   a client's request         ─┐
-//! handle_message   another replica's message   ├─►  ReplicaOutput: Send, Reply, SetTimer, Accepted, Stored, …
-//! handle_timer     a timer that has run out    │
-//! restart          the process is up again    ─┘
+//! Request   a client's request         ─┐
+//! Message   another replica's message   ├─►  Replica::handle  ─►  ReplicaOutput: Send, Reply, SetTimer, Report, …
+//! Timer     a timer that has run out    │
+//! Restart   the process is up again    ─┘
 //! ```
 //!
 //! A protocol is one folder here and one row of `table.rs`: [`leaderless`] (all replicas are equals),
@@ -36,6 +36,6 @@ pub use message::{Heartbeat, ProtocolMessage};
 pub use message_info::{CorrelationId, MessageContents, MessageHeader, MessageInfo, MessageKind};
 pub use output::{ReplicaOutput, Timer};
 pub use placement::{Placement, Topology, owners};
-pub use replica::Replica;
+pub use replica::{Replica, ReplicaEvent};
 pub use replica_protocol::{AdminCommand, RoleLabel};
 pub use store::{Store, actor, replica_of};

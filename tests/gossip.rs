@@ -18,8 +18,8 @@ use laggard::{
     data::{ConflictResolution, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
     net::{ActivePartitions, LatencyDistribution, LinkProfile, Network},
     protocol::{
-        AdminCommand, Placement, ProtocolMessage, Replica, ReplicaInputs, ReplicaOutput, Topology,
-        chain::ChainMaster, leaderless::LeaderlessMessage, sql::LockStore,
+        AdminCommand, Placement, ProtocolMessage, Replica, ReplicaEvent, ReplicaInputs, ReplicaOutput,
+        Topology, chain::ChainMaster, leaderless::LeaderlessMessage, sql::LockStore,
     },
     scenario::Scenario,
 };
@@ -66,11 +66,7 @@ impl Cluster {
         Self { scenario, topology, seed: Seed(seed), replicas, up, since }
     }
 
-    fn act(
-        &self,
-        replica: &mut Replica,
-        action: impl FnOnce(&mut Replica, &mut ReplicaInputs<'_>, &mut Vec<ReplicaOutput>),
-    ) -> Vec<(NodeId, ProtocolMessage)> {
+    fn act(&self, replica: &mut Replica, event: ReplicaEvent<'_>) -> Vec<(NodeId, ProtocolMessage)> {
         let mut next_write = WriteId(1);
         let mut around = ReplicaInputs {
             etcd: &mut LockStore::default(),
@@ -87,7 +83,7 @@ impl Cluster {
             master: &mut ChainMaster::default(),
         };
         let mut outputs = Vec::new();
-        action(replica, &mut around, &mut outputs);
+        replica.handle(event, &mut around, &mut outputs);
         let sent =
             |output| if let ReplicaOutput::Send { to, body } = output { Some((to, body)) } else { None };
         outputs.into_iter().filter_map(sent).collect()
@@ -101,9 +97,7 @@ impl Cluster {
         let mut replicas = std::mem::take(&mut self.replicas);
         for replica in &mut replicas {
             let from = replica.id;
-            let sent = self.act(replica, |replica, around, out| {
-                replica.handle_admin(AdminCommand::Exchange(settings), around, out);
-            });
+            let sent = self.act(replica, ReplicaEvent::Admin(AdminCommand::Exchange(settings)));
             opened.extend(sent.into_iter().map(|(to, body)| (from, to, body)));
         }
         // Who answers does so as it was when the round began; a push is not answered.
@@ -111,18 +105,13 @@ impl Cluster {
         let mut answers = Vec::new();
         for (from, to, body) in &opened {
             if let Some(mut answering) = start.get(to.index()).cloned() {
-                let sent =
-                    self.act(&mut answering, |it, around, out| it.handle_message(*from, body, around, out));
+                let sent = self.act(&mut answering, message(*from, body));
                 answers.extend(sent.into_iter().map(|(back, body)| (*to, back, body)));
             }
-            self.act(&mut replicas[to.index()], |it, around, out| {
-                it.handle_message(*from, body, around, out);
-            });
+            self.act(&mut replicas[to.index()], message(*from, body));
         }
         for (from, to, body) in &answers {
-            self.act(&mut replicas[to.index()], |it, around, out| {
-                it.handle_message(*from, body, around, out);
-            });
+            self.act(&mut replicas[to.index()], message(*from, body));
         }
         self.replicas = replicas;
     }
@@ -130,6 +119,10 @@ impl Cluster {
     fn all_know(&self) -> bool {
         self.replicas.iter().all(|replica| !replica.held(KEY).is_empty())
     }
+}
+
+fn message(from: NodeId, body: &ProtocolMessage) -> ReplicaEvent<'_> {
+    ReplicaEvent::Message { from, body, stamp: None }
 }
 
 fn rounds(size: usize, style: AntiEntropyMode, seed: u64) -> u32 {
@@ -194,8 +187,7 @@ fn hashes_compared((mine, theirs): (&[u32], &[u32]), style: AntiEntropyMode) -> 
     cluster.replicas = [mine, theirs].into_iter().zip(0..).map(|(held, i)| replica(i, held)).collect();
     let settings = AntiEntropy { every: SimDuration::secs(1), style, fan_out: 1, digest: DigestKind::Merkle };
     let mut first = cluster.replicas[0].clone();
-    let opened = cluster
-        .act(&mut first, |it, around, out| it.handle_admin(AdminCommand::Exchange(settings), around, out));
+    let opened = cluster.act(&mut first, ReplicaEvent::Admin(AdminCommand::Exchange(settings)));
     cluster.replicas[0] = first;
     let mut under_way: VecDeque<_> = opened.into_iter().map(|(to, body)| (NodeId(0), to, body)).collect();
     let mut hashes = 0;
@@ -204,7 +196,7 @@ fn hashes_compared((mine, theirs): (&[u32], &[u32]), style: AntiEntropyMode) -> 
             hashes += comparison.len();
         }
         let mut receiver = cluster.replicas[to.index()].clone();
-        let sent = cluster.act(&mut receiver, |it, around, out| it.handle_message(from, &body, around, out));
+        let sent = cluster.act(&mut receiver, message(from, &body));
         cluster.replicas[to.index()] = receiver;
         under_way.extend(sent.into_iter().map(|(back, body)| (to, back, body)));
     }

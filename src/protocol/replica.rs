@@ -13,13 +13,8 @@ use crate::{
 
 use super::{
     AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaInputs, ReplicaOutput, RoleLabel, Store,
-    Timer,
-    chain::ChainMaster,
-    detector::FailureDetector,
-    leaderless::LeaderlessReplica,
-    primary::ReplicaSetMember,
-    protocol_state::ProtocolState,
-    replica_protocol::{ReplicaContext, ReplicaProtocol},
+    Timer, chain::ChainMaster, detector::FailureDetector, leaderless::LeaderlessReplica,
+    primary::ReplicaSetMember, protocol_state::ProtocolState, replica_protocol::ReplicaContext,
     sql::SqlServer,
 };
 
@@ -30,6 +25,40 @@ pub struct Replica {
     clock: TimestampGenerator,
     detector: FailureDetector,
     protocol: ProtocolState,
+}
+
+/// An event that makes a replica act. A `stamp` is the sender's last timestamp: it advances the replica's clock first.
+#[derive(Debug, Clone, Copy)]
+pub enum ReplicaEvent<'a> {
+    /// The run begins: the replica sets its timers.
+    Start,
+    /// A client's request.
+    Request {
+        request: &'a ClientRequest,
+        stamp: Option<Timestamp>,
+    },
+    /// Another replica's message.
+    Message {
+        from: NodeId,
+        body: &'a ProtocolMessage,
+        stamp: Option<Timestamp>,
+    },
+    /// A timer set before a crash never runs out. One that runs out while the replica is frozen comes after the thaw.
+    Timer(Timer),
+    Admin(AdminCommand),
+    /// A clean shutdown begins.
+    ShutDown,
+    /// Another replica says that it shuts down. `last` is the number of its last heartbeat.
+    PeerShutdown {
+        from: NodeId,
+        last: u32,
+    },
+    /// The replica loses all that was in memory only. Under physical clocks that includes the last stamp given.
+    Crash,
+    /// The replica crashes and loses its disk.
+    LoseDisk,
+    /// The process is up again after a crash: the replica sets its timers.
+    Restart,
 }
 
 impl Replica {
@@ -74,78 +103,47 @@ impl Replica {
         self.store.disks_lost()
     }
 
-    /// The run begins: sets the timers.
-    pub fn start(&mut self, inputs: &mut ReplicaInputs, out: &mut Vec<ReplicaOutput>) {
-        self.act(inputs, out, |detector, protocol, ctx| {
-            detector.start(ctx);
-            protocol.start(ctx);
-        });
-    }
-
-    pub fn handle_request(
-        &mut self,
-        request: &ClientRequest,
-        inputs: &mut ReplicaInputs,
-        out: &mut Vec<ReplicaOutput>,
-    ) {
-        self.act(inputs, out, |_, protocol, ctx| protocol.on_request(request, ctx));
-    }
-
-    pub fn handle_message(
-        &mut self,
-        from: NodeId,
-        body: &ProtocolMessage,
-        inputs: &mut ReplicaInputs,
-        out: &mut Vec<ReplicaOutput>,
-    ) {
-        self.act(inputs, out, |detector, protocol, ctx| match body {
-            ProtocolMessage::Heartbeat(heartbeat) => detector.on_heartbeat(&heartbeat.counters, ctx),
-            _ => protocol.on_message(from, body, ctx),
-        });
-    }
-
-    /// A timer set before a crash never runs out. One that runs out while the replica is frozen is handled
-    /// after that.
-    pub fn handle_timer(&mut self, timer: Timer, inputs: &mut ReplicaInputs, out: &mut Vec<ReplicaOutput>) {
-        self.act(inputs, out, |detector, protocol, ctx| match timer {
-            Timer::Heartbeat => detector.run_round(ctx),
-            _ => protocol.on_timer(timer, ctx),
-        });
-    }
-
-    pub fn handle_admin(
-        &mut self,
-        order: AdminCommand,
-        inputs: &mut ReplicaInputs,
-        out: &mut Vec<ReplicaOutput>,
-    ) {
-        self.act(inputs, out, |_, protocol, ctx| protocol.on_admin(order, ctx));
-    }
-
-    /// A clean shutdown begins.
-    pub fn shut_down(&mut self, inputs: &mut ReplicaInputs, out: &mut Vec<ReplicaOutput>) {
-        self.act(inputs, out, |_, protocol, ctx| protocol.shut_down(ctx));
-    }
-
-    /// Loses all that was in memory only. Under physical clocks that includes the last stamp given.
-    pub fn crash(&mut self, inputs: &mut ReplicaInputs, out: &mut Vec<ReplicaOutput>) {
-        self.clock.crash(inputs.settings.clocks);
-        self.act(inputs, out, |_, protocol, ctx| protocol.crash(ctx));
-    }
-
-    /// Crashes and loses its disk.
-    pub fn lose_disk(&mut self, inputs: &mut ReplicaInputs, out: &mut Vec<ReplicaOutput>) {
-        self.crash(inputs, out);
-        self.act(inputs, out, |_, protocol, ctx| protocol.lose_disk(ctx));
-        self.store.wipe();
-    }
-
-    /// The process is up again after a crash: sets the timers.
-    pub fn restart(&mut self, inputs: &mut ReplicaInputs, out: &mut Vec<ReplicaOutput>) {
-        self.act(inputs, out, |detector, protocol, ctx| {
-            detector.start(ctx);
-            protocol.restart(ctx);
-        });
+    /// Reacts to an event, and appends its actions to `out`.
+    #[inline]
+    pub fn handle(&mut self, event: ReplicaEvent, inputs: &mut ReplicaInputs, out: &mut Vec<ReplicaOutput>) {
+        let Self { id, store, clock, detector, protocol } = self;
+        let (protocol, clocks) = (protocol.as_protocol_mut(), inputs.settings.clocks);
+        if let ReplicaEvent::Request { stamp: Some(stamp), .. }
+        | ReplicaEvent::Message { stamp: Some(stamp), .. } = event
+        {
+            clock.on_receive(clocks, stamp, inputs.clock);
+        }
+        let ctx = &mut ReplicaContext { me: *id, store, clock, inputs, out };
+        match event {
+            ReplicaEvent::Start => {
+                detector.start(ctx);
+                protocol.start(ctx);
+            }
+            ReplicaEvent::Request { request, .. } => protocol.on_request(request, ctx),
+            ReplicaEvent::Message { body: ProtocolMessage::Heartbeat(heartbeat), .. } => {
+                detector.on_heartbeat(&heartbeat.counters, ctx);
+            }
+            ReplicaEvent::Message { from, body, .. } => protocol.on_message(from, body, ctx),
+            ReplicaEvent::Timer(Timer::Heartbeat) => detector.run_round(ctx),
+            ReplicaEvent::Timer(timer) => protocol.on_timer(timer, ctx),
+            ReplicaEvent::Admin(order) => protocol.on_admin(order, ctx),
+            ReplicaEvent::ShutDown => protocol.shut_down(ctx),
+            ReplicaEvent::PeerShutdown { from, last } => detector.on_peer_shutdown(from, last, ctx),
+            ReplicaEvent::Crash => {
+                ctx.clock.crash(clocks);
+                protocol.crash(ctx);
+            }
+            ReplicaEvent::LoseDisk => {
+                ctx.clock.crash(clocks);
+                protocol.crash(ctx);
+                protocol.lose_disk(ctx);
+                ctx.store.wipe();
+            }
+            ReplicaEvent::Restart => {
+                detector.start(ctx);
+                protocol.restart(ctx);
+            }
+        }
     }
 
     /// Forgets an operation after its client has given up. Returns how many answers had come that count.
@@ -156,17 +154,6 @@ impl Replica {
     /// The number of the last heartbeat sent; 0 without failure detection.
     pub fn last_heartbeat(&self) -> u32 {
         self.detector.last_heartbeat(self.id)
-    }
-
-    /// Another replica says that it shuts down. `last` is the number of its last heartbeat.
-    pub fn on_peer_shutdown(
-        &mut self,
-        from: NodeId,
-        last: u32,
-        inputs: &mut ReplicaInputs,
-        out: &mut Vec<ReplicaOutput>,
-    ) {
-        self.act(inputs, out, |detector, _, ctx| detector.on_peer_shutdown(from, last, ctx));
     }
 
     /// The state of leaderless replication; an idle one under another protocol.
@@ -217,11 +204,6 @@ impl Replica {
         Some((replica, &mut self.store))
     }
 
-    /// Advances the clock to the stamp on a message or a request.
-    pub fn observe_timestamp(&mut self, heard: Timestamp, inputs: &ReplicaInputs<'_>) {
-        self.clock.on_receive(inputs.settings.clocks, heard, inputs.clock);
-    }
-
     /// Advances the clock for a message that the replica sends. `physical` is its own wall clock.
     pub fn stamp_message(&mut self, clocks: ClockKind, physical: LocalTime) {
         self.clock.tick(clocks, physical);
@@ -239,16 +221,5 @@ impl Replica {
     /// `None` where all replicas are equals.
     pub fn role_label(&self, settings: &ClusterSettings, master: &ChainMaster) -> Option<RoleLabel> {
         self.protocol.as_protocol().role_label(self.id, settings, master)
-    }
-
-    fn act(
-        &mut self,
-        inputs: &mut ReplicaInputs,
-        out: &mut Vec<ReplicaOutput>,
-        run: impl FnOnce(&mut FailureDetector, &mut dyn ReplicaProtocol, &mut ReplicaContext),
-    ) {
-        let Self { id, store, clock, detector, protocol } = self;
-        let mut ctx = ReplicaContext { me: *id, store, clock, inputs, out };
-        run(detector, protocol.as_protocol_mut(), &mut ctx);
     }
 }

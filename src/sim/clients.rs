@@ -10,7 +10,7 @@ use crate::{
     base::{ClientId, NodeId, OperationId, SimDuration, SimTime},
     data::VersionVector,
     protocol::{
-        ClientRequest, Placement,
+        ClientRequest, Placement, ReplicaEvent,
         sql::{ServerPool, SqlError},
     },
     session::Session,
@@ -199,13 +199,8 @@ impl Simulation {
             dependencies,
             min_position: self.min_position(client, node),
         };
-        let observed = session.observed_clock();
-        self.run_replica(node, cause, |replica, inputs, out| {
-            if let Some(observed) = observed {
-                replica.observe_timestamp(observed, inputs);
-            }
-            replica.handle_request(&request, inputs, out);
-        });
+        let stamp = session.observed_clock();
+        self.run_replica(node, cause, ReplicaEvent::Request { request: &request, stamp });
     }
 
     pub(super) fn on_reply(&mut self, op: OperationId, answer: OperationOutcome) {

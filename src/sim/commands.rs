@@ -6,7 +6,7 @@ use crate::{
     action::{ClientChange, Command, HealTarget, SettingChange, WorkloadSwitch},
     base::{ClientId, KeyId, NodeId},
     net::Partition,
-    protocol::AdminCommand,
+    protocol::{AdminCommand, ReplicaEvent},
 };
 
 use super::{
@@ -66,10 +66,10 @@ impl Simulation {
             Command::Leave(client) => self.leave(*client),
             Command::SetClient { client, change } => self.set_client(*client, change),
             Command::Promote(node, how) => {
-                self.run_admin_command(AdminCommand::Promote(*how), *node, self.step);
+                self.run_replica(*node, self.step, ReplicaEvent::Admin(AdminCommand::Promote(*how)));
             }
             Command::Admin(node, order) => {
-                self.run_admin_command(AdminCommand::Sql(*order), *node, self.step);
+                self.run_replica(*node, self.step, ReplicaEvent::Admin(AdminCommand::Sql(*order)));
             }
             Command::Workload(WorkloadSwitch::Start) => self.start_workload(),
             Command::Workload(WorkloadSwitch::Stop) => self.workload.running = false,
@@ -87,7 +87,7 @@ impl Simulation {
     fn repair(&mut self, only: Option<NodeId>) {
         for node in self.node_ids().filter(|node| only.is_none_or(|only| only == *node)) {
             if self.is_up(node) {
-                self.run_admin_command(AdminCommand::Repair, node, 0);
+                self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Repair));
             }
         }
     }
@@ -112,7 +112,7 @@ impl Simulation {
         }
         for node in self.node_ids() {
             if self.settings.sql().is_some() && self.is_up(node) {
-                self.run_admin_command(AdminCommand::Reload, node, 0);
+                self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Reload));
             }
         }
     }

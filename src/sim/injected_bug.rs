@@ -12,7 +12,7 @@ use crate::{
     base::NodeId,
     data::{KeyState, Version},
     protocol::{
-        OperationOutcome, ProtocolMessage, ReplicaOutput, Timer,
+        OperationOutcome, ProtocolMessage, ReplicaEvent, ReplicaOutput, Timer,
         leaderless::LeaderlessMessage as Said,
         primary::{MemberTimer, ReplicaSetMessage as Stream, Resync, ResyncAnswer},
     },
@@ -139,9 +139,7 @@ impl Simulation {
     }
 
     fn deliver_body(&mut self, (from, to, cause): (NodeId, NodeId, u64), body: &ProtocolMessage) {
-        self.run_replica(to, cause, |replica, inputs, out| {
-            replica.handle_message(from, body, inputs, out);
-        });
+        self.run_replica(to, cause, ReplicaEvent::Message { from, body, stamp: None });
     }
 }
 

@@ -20,7 +20,7 @@ use super::{
 use crate::{
     action::AntiEntropy,
     base::{RunPosition, SimDuration, SimTime},
-    protocol::{AdminCommand, MessageKind, Timer},
+    protocol::{AdminCommand, MessageKind, ReplicaEvent, Timer},
 };
 
 /// The most steps between two checkpoints.
@@ -145,7 +145,7 @@ impl Simulation {
         (0..LUCKY_ROUNDS).any(|_| {
             self.node_ids().any(|node| {
                 let Some(exchange) = exchange.filter(|_| self.is_up(node)) else { return false };
-                self.run_admin_command(exchange, node, 0);
+                self.run_replica(node, 0, ReplicaEvent::Admin(exchange));
                 self.finds_change(awaited, RunPosition { step: last_step, at: self.now })
                     || self.step >= last_step
             }) || self.round_finds_change(awaited, last_step)

@@ -10,7 +10,7 @@ use crate::{
     action::MessageFault,
     base::{MessageId, NodeId, PartitionId, SimTime},
     net::{DeliveryPlan, MessageSeedKey},
-    protocol::{MessageHeader, ProtocolMessage},
+    protocol::{MessageHeader, ProtocolMessage, ReplicaEvent},
 };
 
 /// Messages that wait at a frozen replica. As with a socket's buffer, later ones are lost.
@@ -170,11 +170,8 @@ impl Simulation {
 
     #[inline(never)]
     fn hand_to_replica(&mut self, message: &NetworkMessage) {
-        let &NetworkMessage { from, to, .. } = message;
-        self.run_replica(to, message.cause, |replica, inputs, out| {
-            replica.observe_timestamp(message.stamp, inputs);
-            replica.handle_message(from, &message.body, inputs, out);
-        });
+        let &NetworkMessage { from, to, cause, stamp, ref body, .. } = message;
+        self.run_replica(to, cause, ReplicaEvent::Message { from, body, stamp: Some(stamp) });
     }
 
     pub(super) fn find_held(&self, id: MessageId) -> Option<usize> {

@@ -3,7 +3,7 @@
 use crate::{
     action::{NodeFault, NodeStatus},
     base::NodeId,
-    protocol::Replica,
+    protocol::ReplicaEvent,
 };
 
 use super::{DropReason, EventKind, Simulation};
@@ -13,13 +13,11 @@ impl Simulation {
         match fault {
             NodeFault::Crash => self.crash(fault, node),
             NodeFault::Stop => {
-                self.run_replica(node, 0, Replica::shut_down);
+                self.run_replica(node, 0, ReplicaEvent::ShutDown);
                 let last = self.nodes[node.index()].replica.last_heartbeat();
                 for other in self.node_ids().filter(|other| *other != node) {
                     if self.is_up(other) && !self.partitions.blocks(node, other) {
-                        self.run_replica(other, 0, |replica, inputs, out| {
-                            replica.on_peer_shutdown(node, last, inputs, out);
-                        });
+                        self.run_replica(other, 0, ReplicaEvent::PeerShutdown { from: node, last });
                     }
                 }
                 self.crash(fault, node);
@@ -29,14 +27,14 @@ impl Simulation {
                 self.shared_liveness.mark_up(node);
                 self.record(EventKind::NodeFault { node, fault, count: 0 });
                 self.reset_liveness(node);
-                self.run_replica(node, 0, Replica::restart);
+                self.run_replica(node, 0, ReplicaEvent::Restart);
             }
             NodeFault::Destroy => {
                 if self.status(node) != NodeStatus::Crashed {
                     self.crash(NodeFault::Crash, node);
                 }
                 let hints = self.nodes[node.index()].replica.leaderless().hints().count();
-                self.run_replica(node, 0, Replica::lose_disk);
+                self.run_replica(node, 0, ReplicaEvent::LoseDisk);
                 let count = u32::try_from(hints).unwrap_or(u32::MAX);
                 self.record(EventKind::NodeFault { node, fault, count });
             }
@@ -60,7 +58,7 @@ impl Simulation {
         let hints = self.nodes[node.index()].replica.leaderless().hints_in_memory();
         let count = if fault == NodeFault::Crash { u32::try_from(hints).unwrap_or(u32::MAX) } else { 0 };
         self.record(EventKind::NodeFault { node, fault, count });
-        self.run_replica(node, 0, Replica::crash);
+        self.run_replica(node, 0, ReplicaEvent::Crash);
         for message in &unread {
             self.record_drop(message, DropReason::Down);
         }

@@ -11,8 +11,8 @@ use crate::{
     data::{CrdtState, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
     net::{ActivePartitions, Network},
     protocol::{
-        AdminCommand, Placement, Replica, ReplicaInputs, ReplicaOutput, Timer, Topology, chain::ChainMaster,
-        sql::LockStore,
+        AdminCommand, Placement, Replica, ReplicaEvent, ReplicaInputs, ReplicaOutput, Timer, Topology,
+        chain::ChainMaster, sql::LockStore,
     },
     scenario::{ClientSpec, Scenario},
 };
@@ -235,8 +235,8 @@ impl Simulation {
 
     /// Every replica sets its first timers.
     pub(super) fn start_replicas(&mut self) {
-        for index in 0..self.nodes.len() {
-            self.run_replica(NodeId::at(index), 0, Replica::start);
+        for node in self.node_ids() {
+            self.run_replica(node, 0, ReplicaEvent::Start);
         }
         debug_assert!(self.facts.is_empty(), "to set a timer is no fact");
     }
@@ -318,7 +318,7 @@ impl Simulation {
         };
         self.queue.push(self.now + settings.every, ScheduledEvent::Gossip(node));
         if self.nodes[node.index()].status == NodeStatus::Up && !self.gossip_at_once(node, settings) {
-            self.run_admin_command(AdminCommand::Exchange(settings), node, 0);
+            self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Exchange(settings)));
         }
     }
 
@@ -335,9 +335,7 @@ impl Simulation {
         if target.status.queues_messages() {
             target.fired_timers.push(timer);
         } else if target.status == NodeStatus::Up {
-            self.run_replica(node, timer.cause(), |replica, inputs, out| {
-                replica.handle_timer(timer, inputs, out);
-            });
+            self.run_replica(node, timer.cause(), ReplicaEvent::Timer(timer));
         }
     }
 
@@ -369,12 +367,7 @@ impl Simulation {
 
     /// Lets one replica act, then performs its outputs. `cause` identifies the operation that it acts for:
     /// its messages and their answers inherit it.
-    pub(super) fn run_replica(
-        &mut self,
-        node: NodeId,
-        cause: u64,
-        action: impl FnOnce(&mut Replica, &mut ReplicaInputs<'_>, &mut Vec<ReplicaOutput>),
-    ) {
+    pub(super) fn run_replica(&mut self, node: NodeId, cause: u64, event: ReplicaEvent<'_>) {
         let mut outputs = mem::take(&mut self.scratch);
         let (clock, monotonic) = (self.clock(node), self.monotonic());
         let SimulatedNode { replica, liveness, .. } = &mut self.nodes[node.index()];
@@ -394,7 +387,7 @@ impl Simulation {
             partitions: &self.partitions,
             network: &self.network,
         };
-        action(replica, &mut inputs, &mut outputs);
+        replica.handle(event, &mut inputs, &mut outputs);
         let mut stored = false;
         for output in outputs.drain(..) {
             stored |= matches!(output, ReplicaOutput::Stored { .. });
@@ -404,12 +397,6 @@ impl Simulation {
         if stored && self.waiting_operations > 0 {
             self.resume_operations(node);
         }
-    }
-
-    pub(super) fn run_admin_command(&mut self, command: AdminCommand, node: NodeId, cause: u64) {
-        self.run_replica(node, cause, |replica, inputs, out| {
-            replica.handle_admin(command, inputs, out);
-        });
     }
 
     pub(super) fn apply_output(&mut self, node: NodeId, output: ReplicaOutput, cause: u64) {
