@@ -213,7 +213,7 @@ impl SessionToken {
         }
     }
 
-    /// The first version that is missing in `held`, so that returning it would break `guarantee`.
+    /// The first version that is missing in `held`, so that returning it would break `guarantee` (SEMANTICS §9).
     pub fn first_missing(
         &self,
         guarantee: SessionGuarantee,
@@ -221,15 +221,5 @@ impl SessionToken {
         conflicts: ConflictResolution,
     ) -> Option<&Arc<Version>> {
         self.versions_for(guarantee).iter().find(|version| !held.reflects(version, conflicts))
-    }
-
-    /// Whether returning `held` would break `guarantee` (SEMANTICS §9).
-    pub fn is_violated(
-        &self,
-        guarantee: SessionGuarantee,
-        held: &KeyState,
-        conflicts: ConflictResolution,
-    ) -> bool {
-        self.first_missing(guarantee, held, conflicts).is_some()
     }
 }

@@ -83,7 +83,7 @@ fn trace_write(
         .messages()
         .filter(|it| it.to == node && !is_received && (it.carries == Some(write) || in_batch(it.id)))
         .map(|message| {
-            let partition = simulation.first_partition(message.from, message.to);
+            let partition = simulation.partitions().first_partition(message.from, message.to);
             let obstacle = match message.blocked_by {
                 Some(BlockedBy::Held(_)) => Some(Held),
                 Some(BlockedBy::Loss) => Some(Dropped(DropReason::Lost)),

@@ -121,13 +121,9 @@ impl Network {
         self.table.get(cell).copied().map_or(0, usize::from)
     }
 
-    pub fn is_uniform(&self) -> bool {
-        self.table.is_empty()
-    }
-
     /// The distinct profiles of all links.
     pub fn profiles(&self) -> Vec<&LinkProfile> {
-        if self.is_uniform() {
+        if self.table.is_empty() {
             return self.profiles.iter().take(1).collect();
         }
         let mut used = vec![false; self.profiles.len()];

@@ -1,16 +1,11 @@
 //! The state that a replica keeps for the protocol that runs.
 
-use std::sync::LazyLock;
-
 use crate::{
     action::{ClusterSettings, Protocol},
     base::{NodeId, Seed},
 };
 
-use super::{
-    leaderless::LeaderlessReplica, primary::ReplicaSetMember, replica_protocol::ReplicaProtocol,
-    sql::SqlServer, table::each_protocol,
-};
+use super::{replica_protocol::ReplicaProtocol, table::each_protocol};
 
 macro_rules! protocol_state {
     ($($protocol:ident $folder:ident {
@@ -47,20 +42,3 @@ macro_rules! protocol_state {
 }
 
 each_protocol!(protocol_state);
-
-impl ProtocolState {
-    /// An idle replica under another protocol.
-    #[inline]
-    pub(super) fn leaderless(&self) -> &LeaderlessReplica {
-        static IDLE: LazyLock<LeaderlessReplica> = LazyLock::new(LeaderlessReplica::default);
-        if let Self::Leaderless(replica) = self { replica } else { &IDLE }
-    }
-
-    pub(super) fn sql(&self) -> Option<&SqlServer> {
-        if let Self::Sql(server) = self { Some(server) } else { None }
-    }
-
-    pub(super) fn member(&self) -> Option<&ReplicaSetMember> {
-        if let Self::Primary(member) = self { Some(member) } else { None }
-    }
-}

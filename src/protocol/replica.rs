@@ -1,6 +1,6 @@
 //! One replica: the parts that every protocol shares, and the state of the protocol that runs.
 
-use std::sync::Arc;
+use std::sync::LazyLock;
 
 use crate::{
     action::ClusterSettings,
@@ -81,11 +81,6 @@ impl Replica {
         &self.store
     }
 
-    /// The tombstone of `key` that the replica purged last.
-    pub fn purged_tombstone(&self, key: KeyId) -> Option<&Arc<Version>> {
-        self.store.purged_tombstone(key)
-    }
-
     /// A digest of the whole store: equal if and only if the same versions are held of every key (up to
     /// 64-bit collisions).
     pub fn digest(&self) -> u64 {
@@ -96,11 +91,6 @@ impl Replica {
     pub fn set_initial_value(&mut self, key: KeyId, held: &KeyState, conflicts: ConflictResolution) {
         self.store.merge(key, held, conflicts);
         self.store.skip_dots(key, held.history().get(self.id));
-    }
-
-    /// How often the replica has lost its disk, or data on it.
-    pub fn disks_lost(&self) -> u16 {
-        self.store.disks_lost()
     }
 
     /// Reacts to an event, and appends its actions to `out`.
@@ -157,18 +147,20 @@ impl Replica {
     }
 
     /// The state of leaderless replication; an idle one under another protocol.
+    #[inline]
     pub fn leaderless(&self) -> &LeaderlessReplica {
-        self.protocol.leaderless()
+        static IDLE: LazyLock<LeaderlessReplica> = LazyLock::new(LeaderlessReplica::default);
+        if let ProtocolState::Leaderless(replica) = &self.protocol { replica } else { &IDLE }
     }
 
     /// The state in a replica set; `None` under another protocol.
     pub fn member(&self) -> Option<&ReplicaSetMember> {
-        self.protocol.member()
+        if let ProtocolState::Primary(member) = &self.protocol { Some(member) } else { None }
     }
 
     /// The state of a SQL server; `None` under another protocol.
     pub(crate) fn sql(&self) -> Option<&SqlServer> {
-        self.protocol.sql()
+        if let ProtocolState::Sql(server) = &self.protocol { Some(server) } else { None }
     }
 
     /// Merges data whose dependencies have come into the store.

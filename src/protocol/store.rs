@@ -125,12 +125,12 @@ impl Store {
     }
 
     /// The tombstone of `key` that was purged last.
-    pub(super) fn purged_tombstone(&self, key: KeyId) -> Option<&Arc<Version>> {
+    pub(crate) fn purged_tombstone(&self, key: KeyId) -> Option<&Arc<Version>> {
         self.slots.get(key.index())?.purged_tombstone.as_ref()
     }
 
     /// How many actors this replica used before its current one: one for each loss of data.
-    pub(super) fn disks_lost(&self) -> u16 {
+    pub(crate) fn disks_lost(&self) -> u16 {
         self.disks_lost
     }
 

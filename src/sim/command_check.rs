@@ -309,7 +309,7 @@ impl CommandCheck<'_> {
     /// An error if the replica may not lose another disk.
     fn check_disks(&self, node: NodeId) -> Result<(), CommandError> {
         let room = usize::from(u16::MAX) / self.run.nodes.len();
-        let disks = usize::from(self.run.nodes[node.index()].replica.disks_lost()) + 1;
+        let disks = usize::from(self.run.replica_at(node).store().disks_lost()) + 1;
         ensure(disks < MAX_DISKS.min(room), CommandError::TooManyDisks)
     }
 

@@ -1,7 +1,7 @@
 //! Convergence: whether anything can still change a replica's data (SEMANTICS §1, "settled" and "converged").
 
 use crate::{
-    base::{NodeId, PartitionId, Probability, SimTime},
+    base::{NodeId, Probability, SimTime},
     data::Version,
     protocol::{MessageKind, Replica},
 };
@@ -104,10 +104,6 @@ impl Simulation {
         // A lost message may have a copy that arrives.
         let carries = profile.loss != Probability::ALWAYS || profile.duplicate != Probability::NEVER;
         self.is_up(from) && self.is_up(to) && !self.partitions.blocks(from, to) && carries
-    }
-
-    pub fn first_partition(&self, from: NodeId, to: NodeId) -> Option<PartitionId> {
-        self.partitions.first_partition(from, to)
     }
 
     /// True if a message on its way will bring `write` to a replica that lacks it, as things are now: the

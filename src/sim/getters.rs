@@ -5,18 +5,22 @@ use std::sync::Arc;
 use crate::{
     action::{ClusterSettings, NodeStatus},
     base::{KeyId, NodeId},
-    data::KeyState,
+    data::{KeyState, Version},
     net::{ActivePartitions, Network},
-    protocol::{chain::ChainMaster, sql::LockStore},
 };
 
-use super::{DisplayNames, Simulation, message::NetworkMessage, simulation::SimulatedNode};
+use super::{DisplayNames, Simulation, message::NetworkMessage};
 
 impl Simulation {
     /// The state of `key` at `node`; empty if `node` is no replica of the key.
     #[inline]
     pub fn held(&self, node: NodeId, key: KeyId) -> &KeyState {
         self.nodes[node.index()].replica.held(key)
+    }
+
+    /// True if `write` would bring `node` nothing new.
+    pub(crate) fn reflects(&self, node: NodeId, write: &Version) -> bool {
+        self.held(node, write.key).reflects(write, self.settings.conflict_resolution(write.key))
     }
 
     /// The replicas of `key`, in order of preference.
@@ -60,22 +64,9 @@ impl Simulation {
         (0..self.nodes.len()).map(NodeId::at)
     }
 
-    pub(crate) fn nodes(&self) -> &[SimulatedNode] {
-        &self.nodes
-    }
-
     /// Messages that the user holds back.
     pub(crate) fn held_messages(&self) -> impl Iterator<Item = &NetworkMessage> {
         self.held_messages.iter().map(|held| &held.message)
-    }
-
-    /// The process that decides the order of a chain's replicas.
-    pub(crate) fn master(&self) -> &ChainMaster {
-        &self.master
-    }
-
-    pub(crate) fn etcd(&self) -> &LockStore {
-        &self.etcd
     }
 
     pub fn settings(&self) -> &ClusterSettings {

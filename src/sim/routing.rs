@@ -125,13 +125,14 @@ impl Simulation {
         let conflicts = self.settings.conflict_resolution(open.key);
         let policy = &self.clients[open.client.index()].policy;
         let held = &self.with_purged_tombstone(open.key, held);
-        let breaks = |guarantee: &&SessionGuarantee| owed.is_violated(**guarantee, held, conflicts);
+        let breaks =
+            |guarantee: &&SessionGuarantee| owed.first_missing(**guarantee, held, conflicts).is_some();
         policy.guarantees.iter().find(breaks).copied()
     }
 
     /// Replaces an empty state by the deletion that left it, if its tombstone was purged.
     pub fn with_purged_tombstone(&self, key: KeyId, held: &KeyState) -> KeyState {
-        let forgotten = self.nodes.iter().filter_map(|node| node.replica.purged_tombstone(key));
+        let forgotten = self.nodes.iter().filter_map(|node| node.replica.store().purged_tombstone(key));
         match forgotten.filter(|_| held.is_empty()).max_by(|a, b| a.last_write_order(b)) {
             Some(deletion) => KeyState::One(Arc::clone(deletion)),
             None => held.clone(),

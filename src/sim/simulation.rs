@@ -45,7 +45,7 @@ pub struct Simulation {
     pub(super) forecasts: ForecastCache,
     pub(super) held_messages: Vec<HeldMessage>,
     pub(super) stalled_connections: StalledConnections,
-    pub(super) nodes: Vec<SimulatedNode>,
+    pub(crate) nodes: Vec<SimulatedNode>,
     /// The beliefs that all replicas share: a crash is known at once (it refuses connections), a partition or
     /// a freeze is only silence.
     pub(super) shared_liveness: PeerLiveness,
@@ -65,10 +65,10 @@ pub struct Simulation {
     /// Messages on their way, idle gossip included.
     pub(super) in_flight: usize,
     pub(super) workload: WorkloadGenerator,
-    /// Used by chain replication only.
-    pub(super) master: ChainMaster,
+    /// Used by chain replication only: the process that decides the order of its replicas.
+    pub(crate) master: ChainMaster,
     /// Used under Patroni only: its etcd, and by replica the balancer's opinion for each pool.
-    pub(super) etcd: LockStore,
+    pub(crate) etcd: LockStore,
     pub(super) health_checks: Vec<[HealthCheck; 2]>,
     /// See [`Self::track_knowledge`].
     pub(super) tracks_knowledge: bool,

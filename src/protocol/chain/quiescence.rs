@@ -16,15 +16,13 @@ pub(crate) fn brings_new_data(
     _: impl Fn(NodeId, KeyId, &KeyState) -> bool,
 ) -> bool {
     matches!(&message.body, ChainMessageBody::Forward(request) if !request.is_read())
-        || run.master().configuration() == message.configuration
-            && message.versions().any(|version| {
-                !run.held(to, version.key).reflects(version, run.settings().conflict_resolution(version.key))
-            })
+        || run.master.configuration() == message.configuration
+            && message.versions().any(|version| !run.reflects(to, version))
 }
 
 impl Simulation {
     /// The replicas in the chain, from head to tail; meaningless under another protocol.
     pub fn chain(&self) -> &[NodeId] {
-        self.master().order()
+        self.master.order()
     }
 }

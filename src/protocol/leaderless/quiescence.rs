@@ -129,10 +129,7 @@ impl Simulation {
             // An exchange of many keys may bring new data, and still be too late for this write.
             ProtocolMessage::Leaderless(
                 Message::Sync { contents, .. } | Message::SyncReply { contents, .. },
-            ) if self
-                .held(message.to, write.key)
-                .reflects(write, self.settings().conflict_resolution(write.key)) =>
-            {
+            ) if self.reflects(message.to, write) => {
                 contents.iter().any(|(key, held)| *key == write.key && is_new(message.to, *key, held))
             }
             _ => self.brings_new_data(message, is_new),
@@ -149,7 +146,7 @@ impl Simulation {
         };
         let mut on_their_way = self.carriers(write).chain(self.held_messages());
         on_their_way.any(|message| !message.lost && spreads(message))
-            || self.nodes().iter().any(|node| keeps(&node.replica) || node.inbox.iter().any(spreads))
+            || self.nodes.iter().any(|node| keeps(&node.replica) || node.inbox.iter().any(spreads))
             || self.read_may_restore(write)
     }
 
@@ -173,7 +170,7 @@ impl Simulation {
             return false;
         }
         self.carriers(write).chain(self.held_messages()).any(brings_write)
-            || self.nodes().iter().any(|node| {
+            || self.nodes.iter().any(|node| {
                 let mut reads = node.replica.leaderless().repairing_reads(rules);
                 node.inbox.iter().any(brings_write)
                     || reads.any(|(key, found)| key == write.key && is_useful(found))
@@ -183,7 +180,7 @@ impl Simulation {
     /// True if a replica keeps `write` as a hint for a target that lacks it. The holder may be down.
     pub fn is_hinted(&self, write: &Version) -> bool {
         let (now, rules) = (self.position().at, self.settings().protocol.tombstones());
-        let mut hints = self.nodes().iter().flat_map(|node| &node.replica.leaderless().hints.hints);
+        let mut hints = self.nodes.iter().flat_map(|node| &node.replica.leaderless().hints.hints);
         hints.any(|(&(to, key), hint)| {
             // The holder will delete a hint that is older than the grace of tombstones.
             let is_expired = rules.is_some_and(|rules| now.since(hint.since) >= rules.gc_grace);

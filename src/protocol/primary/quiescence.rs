@@ -7,7 +7,7 @@ use super::{
 use crate::{
     action::{NonPrimaryWrites, OperationKind, ReadPreference},
     base::{KeyId, NodeId, SimDuration, WriteId},
-    data::{KeyState, Version},
+    data::KeyState,
     protocol::{ProtocolMessage, sql::SqlServer},
     sim::{NetworkMessage, Simulation},
 };
@@ -59,10 +59,7 @@ pub(crate) fn brings_new_data(
         }
         _ => false,
     };
-    let is_stored = |version: &Version| {
-        run.held(to, version.key).reflects(version, run.settings().conflict_resolution(version.key))
-    };
-    is_connected && message.versions().iter().any(|version| !is_stored(version))
+    is_connected && message.versions().iter().any(|version| !run.reflects(to, version))
 }
 
 impl Simulation {

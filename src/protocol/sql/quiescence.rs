@@ -112,7 +112,7 @@ impl Simulation {
 
     /// Why `node` cannot carry out this order now.
     pub(crate) fn order_error(&self, node: NodeId, order: AdminOrder) -> Option<&'static str> {
-        self.sql_server(node)?.order_error(node, order, &self.etcd().unreachable_from)
+        self.sql_server(node)?.order_error(node, order, &self.etcd.unreachable_from)
     }
 
     /// True if a running server has writes in its log that its readers do not see yet.
