@@ -14,6 +14,7 @@
 mod answer;
 pub mod chain;
 mod detector;
+mod event_kind;
 mod in_order;
 mod inputs;
 pub mod leaderless;
@@ -30,6 +31,7 @@ mod store;
 pub(crate) mod table;
 
 pub use answer::{CoordinatorAction, OperationOutcome};
+pub use event_kind::{DropReason, EventKind};
 pub use inputs::{ClientRequest, Liveness, ReplicaInputs};
 pub use leaderless::{is_met, minimal_quorum, needs_replica_coordinator};
 pub use message::{Heartbeat, ProtocolMessage};

@@ -42,14 +42,14 @@ mod workload;
 
 pub use crate::action::NodeStatus;
 pub use crate::protocol::{
-    OperationOutcome,
+    DropReason, EventKind, OperationOutcome,
     primary::quiescence::{MemberView, RegionView, UpstreamView},
     sql::quiescence::{MonitoredLag, PatroniStatus, SqlServerView},
 };
 pub use command_error::CommandError;
 pub use convergence::ConvergenceBlocker;
 pub(crate) use fact::AskedOperation;
-pub use fact::{DropReason, EventKind, Fact};
+pub use fact::Fact;
 pub(crate) use message::NetworkMessage;
 pub use message::PeerKnowledge;
 pub use names::DisplayNames;

@@ -9,7 +9,7 @@ use crate::{
 };
 
 use super::{
-    ClientRequest, OperationOutcome, ReplicaOutput, primary::DiscardReason, replica_protocol::ReplicaContext,
+    ClientRequest, EventKind, OperationOutcome, primary::DiscardReason, replica_protocol::ReplicaContext,
 };
 
 /// Replaces the contents of a key by `version`.
@@ -18,7 +18,7 @@ pub(super) fn put(version: &Arc<Version>, ctx: &mut ReplicaContext) {
     let over = ctx.store.held(key).versions().first().map(|over| (over.id, version.relation(over)));
     ctx.store.set(key, KeyState::One(Arc::clone(version)));
     let content = ctx.store.held(key).digest();
-    ctx.out.push(ReplicaOutput::Stored { key, write, content, over });
+    ctx.report(EventKind::Stored { node: ctx.me, key, write, content, over });
 }
 
 /// Reports that the replica gave `version` up. The store must already hold the contents that replace it.
@@ -26,7 +26,7 @@ pub(super) fn discard(version: &Version, why: DiscardReason, ctx: &mut ReplicaCo
     let held = ctx.store.held(version.key);
     let (content, instead) = (held.digest(), held.newest());
     let (key, write) = (version.key, version.id);
-    ctx.out.push(ReplicaOutput::Discarded { key, write, why, content, instead });
+    ctx.report(EventKind::Discarded { node: ctx.me, key, write, why, content, instead });
 }
 
 /// Replaces the whole store by `contents`. Reports as discarded each old version that no new one follows.

@@ -2,14 +2,10 @@
 
 use std::sync::Arc;
 
-use super::{
-    CoordinatorAction, Liveness, OperationOutcome, ProtocolMessage,
-    primary::{DiscardReason, MemberTimer, ReplicationEvent},
-    sql::SqlTimer,
-};
+use super::{EventKind, Liveness, OperationOutcome, ProtocolMessage, primary::MemberTimer, sql::SqlTimer};
 use crate::{
-    base::{KeyId, NodeId, OperationId, SimDuration, WriteId},
-    data::{CausalOrder, Version},
+    base::{NodeId, OperationId, SimDuration},
+    data::Version,
 };
 
 /// An action for the caller, or a report of one that the replica has done.
@@ -23,30 +19,10 @@ pub enum ReplicaOutput {
     SetTimer { timer: Timer, after: SimDuration },
     /// The replica has made a version for a client's write.
     Accepted { op: OperationId, version: Arc<Version> },
-    /// The coordinator of an operation did extra work for it.
-    CoordinatorActed { op: OperationId, key: KeyId, effort: CoordinatorAction },
-    /// The state of a key changed. `content` is its new digest, `over` the version that was replaced.
-    Stored { key: KeyId, write: WriteId, content: u64, over: Option<(WriteId, CausalOrder)> },
-    /// The replica hides a received version until it has stored `waits_for`.
-    HeldBack { key: KeyId, write: WriteId, waits_for: WriteId },
-    /// A received version lost to the one that the replica holds.
-    Rejected { key: KeyId, write: WriteId, winner: WriteId, relation: CausalOrder },
-    /// The replica gave a write up. `content` is the new digest of the key, `instead` the write that it holds
-    /// now.
-    Discarded { key: KeyId, write: WriteId, why: DiscardReason, content: u64, instead: Option<WriteId> },
-    /// An event in a replica set or on a SQL server.
-    Replication(ReplicationEvent),
-    /// The replica keeps a write for `target`, which could not receive it. `over` is the older part of the
-    /// hint that it replaced.
-    HintStored { target: NodeId, key: KeyId, write: WriteId, over: Option<(WriteId, CausalOrder)> },
-    /// `target` has received its hint.
-    HintDelivered { target: NodeId, key: KeyId, write: WriteId },
     /// The replica has changed its belief about another one.
     LivenessChanged { about: NodeId, belief: Liveness },
-    /// The replica purged a tombstone.
-    Purged { key: KeyId, write: WriteId },
-    /// The replica threw away a hint for `target` that had become too old to be safe.
-    HintExpired { target: NodeId, key: KeyId, write: WriteId },
+    /// Something else that the replica has done. The caller records it as it is.
+    Report(EventKind),
 }
 
 /// A timer of a replica. One that was set before a crash never runs out.

@@ -9,7 +9,7 @@ use crate::{
 };
 
 use super::{
-    ClientRequest, CoordinatorAction, OperationOutcome, Placement, ProtocolMessage, ReplicaInputs,
+    ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ProtocolMessage, ReplicaInputs,
     ReplicaOutput, Store, Timer, chain::ChainMaster, sql::policy::AdminOrder,
 };
 
@@ -40,8 +40,12 @@ impl ReplicaContext<'_, '_> {
         version
     }
 
+    pub(super) fn report(&mut self, event: EventKind) {
+        self.out.push(ReplicaOutput::Report(event));
+    }
+
     pub(super) fn record_action(&mut self, op: OperationId, key: KeyId, effort: CoordinatorAction) {
-        self.out.push(ReplicaOutput::CoordinatorActed { op, key, effort });
+        self.report(EventKind::CoordinatorActed { op, node: self.me, key, effort });
     }
 
     pub(super) fn set_timer(&mut self, timer: Timer, after: SimDuration) {

@@ -390,7 +390,7 @@ impl Simulation {
         replica.handle(event, &mut inputs, &mut outputs);
         let mut stored = false;
         for output in outputs.drain(..) {
-            stored |= matches!(output, ReplicaOutput::Stored { .. });
+            stored |= matches!(output, ReplicaOutput::Report(EventKind::Stored { .. }));
             self.apply_output(node, output, cause);
         }
         self.scratch = outputs;
@@ -402,51 +402,22 @@ impl Simulation {
     pub(super) fn apply_output(&mut self, node: NodeId, output: ReplicaOutput, cause: u64) {
         #[cfg(test)]
         let Some(output) = self.corrupt_output(output) else { return };
-        let kind = match output {
-            ReplicaOutput::Send { to, body } => return self.send((node, to), body, cause),
-            ReplicaOutput::Reply { op, answer } => return self.on_reply(op, answer),
+        match output {
+            ReplicaOutput::Send { to, body } => self.send((node, to), body, cause),
+            ReplicaOutput::Reply { op, answer } => self.on_reply(op, answer),
             ReplicaOutput::SetTimer { timer, after } => {
                 let life = self.nodes[node.index()].life;
                 self.queue.push(self.now + after, ScheduledEvent::Timer { node, life, timer });
-                return;
             }
-            ReplicaOutput::LivenessChanged { about, belief } => {
-                return self.set_liveness(node, about, belief);
-            }
+            ReplicaOutput::LivenessChanged { about, belief } => self.set_liveness(node, about, belief),
             ReplicaOutput::Accepted { op, version } => {
                 if let Some(open) = self.open.get_mut(op) {
                     open.version = Some(Arc::clone(&version));
                 }
-                EventKind::Accepted { op, node, version }
+                self.record(EventKind::Accepted { op, node, version });
             }
-            ReplicaOutput::CoordinatorActed { op, key, effort } => {
-                EventKind::CoordinatorActed { op, node, key, effort }
-            }
-            ReplicaOutput::Stored { key, write, content, over } => {
-                EventKind::Stored { node, key, write, content, over }
-            }
-            ReplicaOutput::HeldBack { key, write, waits_for } => {
-                EventKind::HeldBack { node, key, write, waits_for }
-            }
-            ReplicaOutput::Rejected { key, write, winner, relation } => {
-                EventKind::Rejected { node, key, write, winner, relation }
-            }
-            ReplicaOutput::Purged { key, write } => EventKind::Purged { node, key, write },
-            ReplicaOutput::Discarded { key, write, why, content, instead } => {
-                EventKind::Discarded { node, key, write, why, content, instead }
-            }
-            ReplicaOutput::Replication(news) => EventKind::Replication { node, news },
-            ReplicaOutput::HintStored { target, key, write, over } => {
-                EventKind::HintStored { holder: node, target, key, write, over }
-            }
-            ReplicaOutput::HintDelivered { target, key, write } => {
-                EventKind::HintDelivered { holder: node, target, key, write }
-            }
-            ReplicaOutput::HintExpired { target, key, write } => {
-                EventKind::HintExpired { holder: node, target, key, write }
-            }
-        };
-        self.record(kind);
+            ReplicaOutput::Report(event) => self.record(event),
+        }
     }
 
     pub(super) fn record(&mut self, kind: EventKind) {

@@ -16,7 +16,7 @@ use crate::{
     base::{NodeId, Seed, SimDuration, SimTime},
     data::Version,
     protocol::{
-        ClientRequest, OperationOutcome, ReplicaOutput, Timer,
+        ClientRequest, EventKind, OperationOutcome, ReplicaOutput, Timer,
         in_order::{next_version, put, replace_all},
         primary::DiscardReason,
         replica_protocol::ReplicaContext,
@@ -273,7 +273,9 @@ impl ChainReplica {
         }
         let output_start = ctx.out.len();
         replace_all(contents, DiscardReason::Resynced, ctx);
-        if ctx.out[output_start..].iter().any(|output| matches!(output, ReplicaOutput::Discarded { .. })) {
+        let is_discard =
+            |it: &ReplicaOutput| matches!(it, ReplicaOutput::Report(EventKind::Discarded { .. }));
+        if ctx.out[output_start..].iter().any(is_discard) {
             // Later writes must not claim to follow the discarded ones.
             ctx.store.start_actor_epoch();
         }

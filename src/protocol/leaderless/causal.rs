@@ -20,7 +20,7 @@
 use std::sync::Arc;
 
 use super::{
-    LeaderlessMessage, LeaderlessReplica, Placement, ReplicaContext, ReplicaOutput, Store,
+    EventKind, LeaderlessMessage, LeaderlessReplica, Placement, ReplicaContext, Store,
     replica::HeldBackVersion, replica_of, tombstones::is_purgeable,
 };
 use crate::{
@@ -165,7 +165,7 @@ impl LeaderlessReplica {
                 is_dropped = true;
                 continue;
             }
-            ctx.out.push(ReplicaOutput::HeldBack { key, write, waits_for: dependency.id });
+            ctx.report(EventKind::HeldBack { node: ctx.me, key, write, waits_for: dependency.id });
             self.held_back.push(HeldBackVersion { key, held: part, acknowledge: Vec::new() });
         }
         self.release(ctx);
@@ -290,7 +290,7 @@ fn merge_into_store(key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) {
     match ctx.store.merge(key, held, ctx.inputs.settings.conflict_resolution(key)) {
         MergeOutcome::Unchanged => {}
         MergeOutcome::Rejected { winner, relation } => {
-            ctx.out.push(ReplicaOutput::Rejected { key, write, winner, relation });
+            ctx.report(EventKind::Rejected { node: ctx.me, key, write, winner, relation });
         }
         MergeOutcome::Stored { over } => {
             let now = ctx.store.held(key);
@@ -302,7 +302,7 @@ fn merge_into_store(key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) {
             };
             let write = several.and_then(newest_of).unwrap_or(write);
             let content = now.digest();
-            ctx.out.push(ReplicaOutput::Stored { key, write, content, over });
+            ctx.report(EventKind::Stored { node: ctx.me, key, write, content, over });
         }
     }
 }

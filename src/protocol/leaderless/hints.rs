@@ -13,7 +13,7 @@
 //! merge them. Cassandra keeps every mutation: the result is the same, and here the space is bounded.
 
 use super::{
-    LeaderlessMessage, LeaderlessReplica, ReplicaContext, ReplicaOutput, Timer,
+    EventKind, LeaderlessMessage, LeaderlessReplica, ReplicaContext, Timer,
     quorum::can_hint,
     replica::{Hint, UnacknowledgedWrite},
 };
@@ -45,7 +45,7 @@ impl LeaderlessReplica {
                 // Siblings stay beside the new write, and the age of the oldest one counts.
                 hint.since = since;
             }
-            ctx.out.push(ReplicaOutput::HintStored { target, key, write, over });
+            ctx.report(EventKind::HintStored { holder: ctx.me, target, key, write, over });
         }
         if rules.holder == HintHolder::Next {
             (hint.on_disk, hint.is_file_closed) = (hint.held.clone(), true);
@@ -84,7 +84,7 @@ impl LeaderlessReplica {
         self.hints.hints.retain(|(target, key), hint| {
             let is_safe = ctx.now().since(hint.since) < rules.gc_grace;
             if let (false, Some(write)) = (is_safe, hint.held.newest()) {
-                ctx.out.push(ReplicaOutput::HintExpired { target: *target, key: *key, write });
+                ctx.report(EventKind::HintExpired { holder: ctx.me, target: *target, key: *key, write });
             }
             is_safe
         });
@@ -95,7 +95,7 @@ impl LeaderlessReplica {
         let hint = self.hints.hints.get(&(target, key)).filter(|hint| hint.cause == cause);
         if let Some(write) = hint.and_then(|hint| hint.held.newest()) {
             self.hints.hints.remove(&(target, key));
-            ctx.out.push(ReplicaOutput::HintDelivered { target, key, write });
+            ctx.report(EventKind::HintDelivered { holder: ctx.me, target, key, write });
         }
     }
 

@@ -22,7 +22,7 @@
 //! writes.
 
 use super::{
-    LeaderlessReplica, ReplicaContext, ReplicaOutput, Timer, primary::DiscardReason, replica::SyncedState,
+    EventKind, LeaderlessReplica, ReplicaContext, Timer, primary::DiscardReason, replica::SyncedState,
 };
 use crate::{
     action::{ClusterSettings, Durability},
@@ -48,7 +48,7 @@ pub(super) fn compact(ctx: &mut ReplicaContext) {
     for key in keys {
         if let Some(write) = ctx.store.held(key).newest() {
             ctx.store.purge(key);
-            ctx.out.push(ReplicaOutput::Purged { key, write });
+            ctx.report(EventKind::Purged { node: ctx.me, key, write });
         }
     }
 }
@@ -92,7 +92,7 @@ impl LeaderlessReplica {
             }
             for write in lost {
                 let why = DiscardReason::Crashed;
-                ctx.out.push(ReplicaOutput::Discarded { key, write, why, content, instead });
+                ctx.report(EventKind::Discarded { node: ctx.me, key, write, why, content, instead });
             }
         }
         if has_lost_data {

@@ -9,7 +9,7 @@ use crate::{
     action::{PrimaryPolicy, SingleWriteRegion},
     base::{NodeId, SimDuration},
     data::Version,
-    protocol::{ReplicaOutput, Timer, replica_of, replica_protocol::ReplicaContext},
+    protocol::{EventKind, Timer, replica_of, replica_protocol::ReplicaContext},
 };
 
 use super::{MemberTimer, RegionMessage, ReplicaSetMessage, ReplicationEvent};
@@ -54,7 +54,7 @@ impl MemberContext<'_, '_, '_> {
     }
 
     pub(super) fn emit(&mut self, event: ReplicationEvent) {
-        self.out.push(ReplicaOutput::Replication(event));
+        self.replica.report(EventKind::Replication { node: self.replica.me, news: event });
     }
 
     pub(super) fn is_believed_up(&self, node: NodeId) -> bool {

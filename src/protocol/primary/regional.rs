@@ -6,7 +6,7 @@ use crate::{
     action::{PrimaryPolicy, ReadConsistency},
     base::{NodeId, OperationId, OperationTable, SimTime},
     data::{KeyState, Version},
-    protocol::{ClientRequest, ReplicaOutput},
+    protocol::{ClientRequest, EventKind},
 };
 
 use super::{ConnectionId, LogPosition, link::UpstreamConnection, member_context::MemberContext};
@@ -130,8 +130,8 @@ pub(super) fn reject_outdated(version: &Version, ctx: &mut MemberContext) -> boo
     let Some(winner) = ctx.store.held(version.key).versions().first() else { return false };
     let is_outdated = version.last_write_order(winner).is_le();
     if is_outdated {
-        let (winner, relation) = (winner.id, version.relation(winner));
-        ctx.out.push(ReplicaOutput::Rejected { key: version.key, write: version.id, winner, relation });
+        let (node, winner, relation) = (ctx.me, winner.id, version.relation(winner));
+        ctx.report(EventKind::Rejected { node, key: version.key, write: version.id, winner, relation });
     }
     is_outdated
 }

@@ -5,7 +5,7 @@ use std::ops::{Deref, DerefMut};
 use super::{SqlEvent, SqlTimer, policy::SqlPolicy};
 use crate::{
     base::{NodeId, RandomPurpose, SimDuration, SimTime},
-    protocol::{ReplicaOutput, Timer, primary::ReplicationEvent, replica_protocol::ReplicaContext},
+    protocol::{EventKind, Timer, primary::ReplicationEvent, replica_protocol::ReplicaContext},
 };
 
 /// The context of every replica, and the rules of SQL servers.
@@ -47,7 +47,8 @@ impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
     }
 
     pub(super) fn emit(&mut self, event: SqlEvent) {
-        self.out.push(ReplicaOutput::Replication(ReplicationEvent::Sql(event)));
+        let (node, news) = (self.me, ReplicationEvent::Sql(event));
+        self.report(EventKind::Replication { node, news });
     }
 
     /// The time of a task that begins now, drawn from its measured range.
