@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use unicode_width::UnicodeWidthStr;
 
-use super::{CommandError, NetworkMessage, Simulation};
+use super::{CommandError, Simulation};
 use crate::{
     action::{
         AdminOrder, AdminTask, AntiEntropy, CausalContext, ClientOperation, ClientSpec, Command,
@@ -17,10 +17,6 @@ use crate::{
     protocol::primary::MemberRole,
     scenario::limits::{MAX_CLIENTS, MAX_KEYS, MAX_NAME_LENGTH, MAX_TOTAL_CLIENTS},
 };
-
-pub(super) struct CommandCheck<'a> {
-    pub(super) run: &'a Simulation,
-}
 
 /// Disks that one replica may use up: each adds an entry to the version vectors.
 const MAX_DISKS: usize = 32;
@@ -50,23 +46,24 @@ pub(super) fn matching_partitions(partitions: &ActivePartitions, target: &HealTa
     partitions.active().iter().filter(matches).map(|partition| partition.id).collect()
 }
 
-impl CommandCheck<'_> {
-    /// See [`Simulation::check_call`].
-    pub(super) fn check_call(&self, commands: &[Command]) -> Result<(), CommandError> {
+impl Simulation {
+    /// The first error among the commands of one call, without applying any. A call may let a client leave, let a client
+    /// join and add a key, in this order; then it submits one operation of that client on that key.
+    pub fn check_call(&self, commands: &[Command]) -> Result<(), CommandError> {
         let leaving = if let Some(Command::Leave(client)) = commands.first() { Some(*client) } else { None };
         commands.iter().try_for_each(|command| match command {
             Command::Join(newcomer) => self.check_newcomer(newcomer, leaving),
             Command::Submit(request) => self.check_operation(request),
-            other => self.check(other),
+            other => self.check_command(other),
         })
     }
 
-    pub(super) fn check(&self, command: &Command) -> Result<(), CommandError> {
+    pub(super) fn check_command(&self, command: &Command) -> Result<(), CommandError> {
         match command {
             Command::Submit(request) => self.check_request(request),
             Command::AddKey(name) => {
-                ensure(!self.run.keys.contains(name), CommandError::KeyExists)?;
-                ensure(self.run.keys.len() < MAX_KEYS, CommandError::TooManyKeys(MAX_KEYS))
+                ensure(!self.keys.contains(name), CommandError::KeyExists)?;
+                ensure(self.keys.len() < MAX_KEYS, CommandError::TooManyKeys(MAX_KEYS))
             }
             Command::Partition { shape, .. } => self.check_partition(shape),
             Command::Heal(target) => {
@@ -74,11 +71,11 @@ impl CommandCheck<'_> {
                     HealTarget::Named(name) => CommandError::NoSuchPartition(name.to_string()),
                     HealTarget::All | HealTarget::One(_) => CommandError::NothingToHeal,
                 };
-                ensure(!matching_partitions(self.run.partitions(), target).is_empty(), error)
+                ensure(!matching_partitions(self.partitions(), target).is_empty(), error)
             }
             Command::Fault(fault, node) => self.check_fault(*fault, *node),
             Command::Repair(node) => {
-                ensure(self.run.settings.protocol.has_no_leader(), CommandError::LeaderlessOnly)?;
+                ensure(self.settings.protocol.has_no_leader(), CommandError::LeaderlessOnly)?;
                 node.map_or(Ok(()), |node| self.expect_up(node))
             }
             Command::Message { id, fault } => self.check_message_fault(*id, *fault),
@@ -90,42 +87,42 @@ impl CommandCheck<'_> {
             Command::Join(newcomer) => self.check_newcomer(newcomer, None),
             Command::Leave(client) => {
                 self.expect_present(*client)?;
-                ensure(self.run.active_client_count() > 1, CommandError::LastClient)
+                ensure(self.active_client_count() > 1, CommandError::LastClient)
             }
             Command::SetClient { client, change } => {
                 self.expect_present(*client)?;
                 change.node.map_or(Ok(()), |node| self.check_node(node))
             }
             Command::Workload(switch) => {
-                ensure(self.run.scenario.workload.is_some(), CommandError::NoWorkload)?;
-                let changes = (*switch == WorkloadSwitch::Start) != self.run.workload.running;
+                ensure(self.scenario.workload.is_some(), CommandError::NoWorkload)?;
+                let changes = (*switch == WorkloadSwitch::Start) != self.workload.running;
                 ensure(changes, CommandError::WorkloadUnchanged)
             }
         }
     }
 
     fn check_node(&self, node: NodeId) -> Result<(), CommandError> {
-        ensure(node.index() < self.run.nodes.len(), CommandError::NoSuchReplica(node))
+        ensure(node.index() < self.nodes.len(), CommandError::NoSuchReplica(node))
     }
 
     fn check_request(&self, request: &ClientOperation) -> Result<(), CommandError> {
         self.expect_present(request.client)?;
-        ensure(request.key.index() < self.run.keys.len(), CommandError::NoSuchKey)?;
+        ensure(request.key.index() < self.keys.len(), CommandError::NoSuchKey)?;
         self.check_operation(request)
     }
 
     /// The client and the key need not exist yet.
     fn check_operation(&self, request: &ClientOperation) -> Result<(), CommandError> {
         if let Some(level) = request.level {
-            let has_levels = self.run.settings.protocol.has_setting(&SettingChange::ReadLevel(level));
+            let has_levels = self.settings.protocol.has_setting(&SettingChange::ReadLevel(level));
             ensure(has_levels, CommandError::LeaderlessOnly)?;
-            match self.run.settings.check_level(level, request.action.kind()) {
+            match self.settings.check_level(level, request.action.kind()) {
                 // The client finds out by itself.
                 Ok(()) | Err(LevelError::TooHigh { .. }) => {}
                 Err(error) => return Err(error.into()),
             }
         }
-        let kind = self.run.settings.kind(request.key);
+        let kind = self.settings.kind(request.key);
         match &request.action {
             KeyOperation::Read => {}
             KeyOperation::Write { .. } => ensure(!kind.is_crdt(), CommandError::NotWritable(kind))?,
@@ -134,10 +131,10 @@ impl CommandCheck<'_> {
             }
         }
         self.check_precondition(request)?;
-        if self.run.settings.regions().is_some() && request.wait.is_some() {
+        if self.settings.regions().is_some() && request.wait.is_some() {
             return Err(LevelError::WritesByMajority.into());
         }
-        ensure(request.wait.is_none() || self.run.settings.sql().is_none(), CommandError::NoSuchSetting)?;
+        ensure(request.wait.is_none() || self.settings.sql().is_none(), CommandError::NoSuchSetting)?;
         request.node.map_or(Ok(()), |node| self.check_node(node))
     }
 
@@ -146,14 +143,14 @@ impl CommandCheck<'_> {
         else {
             return Ok(());
         };
-        ensure(self.run.settings.protocol.has_conditional_writes(), CommandError::NoConditionalWrites)?;
-        let client = self.run.clients.get(request.client.index());
+        ensure(self.settings.protocol.has_conditional_writes(), CommandError::NoConditionalWrites)?;
+        let client = self.clients.get(request.client.index());
         let known = client.is_some_and(|client| client.session.last_version(request.key).is_some());
         ensure(known || *precondition != WritePrecondition::LastRead, CommandError::NoKnownVersion)
     }
 
     fn check_partition(&self, shape: &PartitionShape) -> Result<(), CommandError> {
-        ensure(self.run.partitions.active().len() < MAX_PARTITIONS, CommandError::TooManyPartitions)?;
+        ensure(self.partitions.active().len() < MAX_PARTITIONS, CommandError::TooManyPartitions)?;
         match shape {
             PartitionShape::Groups(groups) => {
                 groups.iter().flatten().try_for_each(|node| self.check_node(*node))
@@ -177,7 +174,7 @@ impl CommandCheck<'_> {
     }
 
     fn check_setting(&self, setting: &SettingChange) -> Result<(), CommandError> {
-        let (protocol, needs_a_primary) = (&self.run.settings.protocol, setting.needs_a_primary());
+        let (protocol, needs_a_primary) = (&self.settings.protocol, setting.needs_a_primary());
         let error = match (needs_a_primary, protocol.group_of(NodeId(0))) {
             (false, _) => CommandError::LeaderlessOnly,
             (true, None) => CommandError::NoPrimary,
@@ -187,13 +184,11 @@ impl CommandCheck<'_> {
         match setting {
             SettingChange::Copies(copies) => self.check_copies(copies),
             SettingChange::WriteLevel(level) => {
-                Ok(self.run.settings.check_level(*level, OperationKind::Write)?)
+                Ok(self.settings.check_level(*level, OperationKind::Write)?)
             }
-            SettingChange::ReadLevel(level) => {
-                Ok(self.run.settings.check_level(*level, OperationKind::Read)?)
-            }
+            SettingChange::ReadLevel(level) => Ok(self.settings.check_level(*level, OperationKind::Read)?),
             SettingChange::AntiEntropy(None) => {
-                let is_needed = self.run.settings.propagation == WritePropagation::Gossip;
+                let is_needed = self.settings.propagation == WritePropagation::Gossip;
                 ensure(!is_needed, CommandError::NeedsAntiEntropy)
             }
             SettingChange::AntiEntropy(Some(AntiEntropy { every, .. })) => {
@@ -215,86 +210,82 @@ impl CommandCheck<'_> {
     /// One ring stays one ring, and rings by zone stay rings by zone: consistency levels depend on it.
     fn check_copies(&self, copies: &ReplicationFactor) -> Result<(), CommandError> {
         let (fits, zones) = match copies {
-            ReplicationFactor::InAll(n) => ((1..=self.run.nodes.len()).contains(&usize::from(*n)), 0),
+            ReplicationFactor::InAll(n) => ((1..=self.nodes.len()).contains(&usize::from(*n)), 0),
             ReplicationFactor::PerZone(zones) => {
-                let members = |zone| self.run.topology.members(ZoneId::at(zone)).len();
+                let members = |zone| self.topology.members(ZoneId::at(zone)).len();
                 let fits = zones.iter().enumerate().all(|(zone, n)| usize::from(*n) <= members(zone));
                 (fits && copies.total() > 0, zones.len())
             }
         };
-        let error = match self.run.settings.per_zone.len() {
+        let error = match self.settings.per_zone.len() {
             0 => CommandError::InvalidReplicationFactor,
             _ => CommandError::InvalidZoneReplicationFactor,
         };
-        ensure(fits && zones == self.run.settings.per_zone.len(), error)
+        ensure(fits && zones == self.settings.per_zone.len(), error)
     }
 
     /// The client `leaving` frees its name and its place first.
     fn check_newcomer(&self, newcomer: &ClientSpec, leaving: Option<ClientId>) -> Result<(), CommandError> {
         let name = &newcomer.name;
-        let is_taken = self.run.client_named(name).is_some_and(|client| Some(client) != leaving)
-            || self.run.scenario.replicas.iter().any(|it| it.name == *name || it.zone.as_ref() == Some(name));
+        let is_taken = self.client_named(name).is_some_and(|client| Some(client) != leaving)
+            || self.scenario.replicas.iter().any(|it| it.name == *name || it.zone.as_ref() == Some(name));
         ensure(is_valid_name(name), CommandError::InvalidName)?;
         ensure(!is_taken, CommandError::NameTaken(Arc::clone(name)))?;
-        ensure(
-            leaving.is_some() || self.run.active_client_count() < MAX_CLIENTS,
-            CommandError::TooManyClients,
-        )?;
-        ensure(self.run.clients.len() < MAX_TOTAL_CLIENTS, CommandError::TooManyJoined)?;
+        ensure(leaving.is_some() || self.active_client_count() < MAX_CLIENTS, CommandError::TooManyClients)?;
+        ensure(self.clients.len() < MAX_TOTAL_CLIENTS, CommandError::TooManyJoined)?;
         self.check_node(newcomer.node)?;
         // A client's level may be for its reads alone.
         let fits_writes = |level: &ConsistencyLevel| {
-            self.run.settings.check_level(*level, OperationKind::Write) != Err(LevelError::WritesByMajority)
+            self.settings.check_level(*level, OperationKind::Write) != Err(LevelError::WritesByMajority)
         };
         let write = newcomer.write_level.filter(fits_writes).map(SettingChange::WriteLevel);
         let levels = [write, newcomer.read_level.map(SettingChange::ReadLevel)];
-        let mut levels =
-            levels.iter().flatten().filter(|level| self.run.settings.protocol.has_setting(level));
+        let mut levels = levels.iter().flatten().filter(|level| self.settings.protocol.has_setting(level));
         levels.try_for_each(|level| self.check_setting(level))
     }
 
     fn expect_present(&self, client: ClientId) -> Result<(), CommandError> {
-        let spec = self.run.client_specs.get(client.index()).ok_or(CommandError::NoSuchClient)?;
-        ensure(self.run.has_client(client), CommandError::HasLeft(Arc::clone(&spec.name)))
+        let spec = self.client_specs.get(client.index()).ok_or(CommandError::NoSuchClient)?;
+        ensure(self.has_client(client), CommandError::HasLeft(Arc::clone(&spec.name)))
     }
 
     fn check_promotion(&self, node: NodeId, how: PromotionMethod) -> Result<(), CommandError> {
         self.expect_up(node)?;
-        if let Some((why, _)) = self.run.settings.protocol.promotion_error(how) {
+        if let Some((why, _)) = self.settings.protocol.promotion_error(how) {
             return Err(CommandError::PromotionForbidden(why));
         }
-        if let Some(server) = self.run.sql_server(node) {
+        if let Some(server) = self.sql_server(node) {
             ensure(!server.takes_writes(), CommandError::AlreadyPrimary)?;
             return server.promotion_error().map_or(Ok(()), |why| Err(CommandError::OrderRefused(why)));
         }
-        let member = self.run.member(node).ok_or(CommandError::NoPrimary)?;
-        ensure(self.run.settings.regions().is_none(), CommandError::LeaderElected)?;
+        let member = self.member(node).ok_or(CommandError::NoPrimary)?;
+        ensure(self.settings.regions().is_none(), CommandError::LeaderElected)?;
         ensure(member.role != MemberRole::Primary, CommandError::AlreadyPrimary)
     }
 
     fn check_order(&self, node: NodeId, order: AdminOrder) -> Result<(), CommandError> {
-        let policy = self.run.settings.sql().ok_or(CommandError::OrderRefused("it is no SQL server"))?;
+        let policy = self.settings.sql().ok_or(CommandError::OrderRefused("it is no SQL server"))?;
         order.primary.into_iter().chain([node]).try_for_each(|node| self.check_node(node))?;
         // These need no running host: they change the network, or a file.
         let is_passive = matches!(order.task, AdminTask::CutEtcd | AdminTask::HealEtcd)
-            || order.task == AdminTask::Follow && self.run.status(node) == NodeStatus::Crashed;
+            || order.task == AdminTask::Follow && self.status(node) == NodeStatus::Crashed;
         if !is_passive {
             self.expect_up(node)?;
         }
         let error =
-            policy.task_error(order.task).map(|(why, _)| why).or_else(|| self.run.order_error(node, order));
+            policy.task_error(order.task).map(|(why, _)| why).or_else(|| self.order_error(node, order));
         error.map_or(Ok(()), |why| Err(CommandError::OrderRefused(why)))
     }
 
     fn expect_up(&self, node: NodeId) -> Result<(), CommandError> {
         self.check_node(node)?;
-        let status = self.run.status(node);
+        let status = self.status(node);
         ensure(status == NodeStatus::Up, CommandError::ReplicaUnavailable(status))
     }
 
     fn check_fault(&self, fault: NodeFault, node: NodeId) -> Result<(), CommandError> {
         self.check_node(node)?;
-        let (info, status) = (fault.info(), self.run.status(node));
+        let (info, status) = (fault.info(), self.status(node));
         if !info.applies_to.contains(&status) {
             return Err(match info.applies_to[0] {
                 NodeStatus::Up if status == info.status_after => CommandError::AlreadyInStatus(status),
@@ -302,25 +293,24 @@ impl CommandCheck<'_> {
                 needed => CommandError::NotInStatus(needed),
             });
         }
-        let forgets = fault == NodeFault::Crash && self.run.settings.protocol.changes_actor_after_crash();
+        let forgets = fault == NodeFault::Crash && self.settings.protocol.changes_actor_after_crash();
         if fault.destroys_disk() || forgets { self.check_disks(node) } else { Ok(()) }
     }
 
     /// An error if the replica may not lose another disk.
     fn check_disks(&self, node: NodeId) -> Result<(), CommandError> {
-        let room = usize::from(u16::MAX) / self.run.nodes.len();
-        let disks = usize::from(self.run.replica_at(node).store().disks_lost()) + 1;
+        let room = usize::from(u16::MAX) / self.nodes.len();
+        let disks = usize::from(self.replica_at(node).store().disks_lost()) + 1;
         ensure(disks < MAX_DISKS.min(room), CommandError::TooManyDisks)
     }
 
     fn check_message_fault(&self, id: MessageId, fault: MessageFault) -> Result<(), CommandError> {
-        let is_held = self.run.find_held(id).is_some();
+        let is_held = self.find_held(id).is_some();
         ensure(!is_held || fault != MessageFault::Hold, CommandError::AlreadyHeld)?;
-        let in_flight = self.find_in_flight(id);
+        let in_flight = self.arrivals().map(|(_, message)| message).find(|message| message.id == id);
         ensure(is_held || in_flight.is_some(), CommandError::NoSuchMessage)?;
         ensure(fault != MessageFault::Delay(SimDuration::ZERO), CommandError::ZeroDelay)?;
-        if let Some(message) = in_flight.or_else(|| self.run.held_messages().find(|message| message.id == id))
-        {
+        if let Some(message) = in_flight.or_else(|| self.held_messages().find(|message| message.id == id)) {
             // Requests, answers, votes and probes each stand for themselves: others may overtake them.
             let header = message.body.header();
             ensure(!header.is_on_replication_channel(), CommandError::PartOfStream)?;
@@ -328,12 +318,8 @@ impl CommandCheck<'_> {
         }
         // Other messages have overtaken a held one already, so the link's order does not matter.
         let Some(message) = in_flight else { return Ok(()) };
-        let keeps_order = self.run.network.profile(message.from, message.to).order == DeliveryOrder::Fifo;
+        let keeps_order = self.network.profile(message.from, message.to).order == DeliveryOrder::Fifo;
         let may_reorder = !matches!(fault, MessageFault::Drop | MessageFault::Duplicate);
         ensure(!(keeps_order && may_reorder), CommandError::FifoLink)
-    }
-
-    fn find_in_flight(&self, id: MessageId) -> Option<&NetworkMessage> {
-        self.run.arrivals().map(|(_, message)| message).find(|message| message.id == id)
     }
 }

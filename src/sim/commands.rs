@@ -10,15 +10,13 @@ use crate::{
 };
 
 use super::{
-    CommandError, EventKind, Fact, Simulation,
-    client::ClientState,
-    command_check::{CommandCheck, matching_partitions},
+    CommandError, EventKind, Fact, Simulation, client::ClientState, command_check::matching_partitions,
 };
 
 impl Simulation {
     /// Applies a command now, as one step. A refused command changes nothing and counts as no step.
     pub fn apply(&mut self, command: &Command, facts: &mut Vec<Fact>) -> Result<(), CommandError> {
-        CommandCheck { run: self }.check(command)?;
+        self.check_command(command)?;
         self.step += 1;
         self.forecasts.clear();
         mem::swap(&mut self.facts, facts);
@@ -28,12 +26,6 @@ impl Simulation {
         }
         mem::swap(&mut self.facts, facts);
         Ok(())
-    }
-
-    /// The first error among the commands of one call, without applying any. A call may let a client leave, let a client
-    /// join and add a key, in this order; then it submits one operation of that client on that key.
-    pub fn check_call(&self, commands: &[Command]) -> Result<(), CommandError> {
-        CommandCheck { run: self }.check_call(commands)
     }
 
     fn execute(&mut self, command: &Command) {
