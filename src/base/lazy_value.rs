@@ -3,28 +3,15 @@
 use std::{
     fmt,
     ops::Deref,
-    sync::{Arc, OnceLock},
+    sync::{Arc, LazyLock},
 };
 
 /// A value that is computed at its first use and shared between clones.
 pub struct LazyValue<T>(Arc<dyn Deref<Target = T> + Send + Sync>);
 
-struct LazyCell<T, F> {
-    made: OnceLock<T>,
-    make: F,
-}
-
-impl<T, F: Fn() -> T> Deref for LazyCell<T, F> {
-    type Target = T;
-
-    fn deref(&self) -> &T {
-        self.made.get_or_init(&self.make)
-    }
-}
-
 impl<T: Send + Sync + 'static> LazyValue<T> {
     pub fn new(make: impl Fn() -> T + Send + Sync + 'static) -> Self {
-        Self(Arc::new(LazyCell { made: OnceLock::new(), make }))
+        Self(Arc::new(LazyLock::new(make)))
     }
 }
 

@@ -112,24 +112,19 @@ impl TimestampGenerator {
 
     /// Counts a local event, such as sending a message. Physical clocks ignore it.
     pub fn tick(&mut self, clocks: ClockKind, physical: LocalTime) -> Timestamp {
-        match clocks {
-            ClockKind::Physical => {}
-            ClockKind::Lamport => self.last = Timestamp::at(self.last.time.max(0).saturating_add(1)),
-            ClockKind::Hlc | ClockKind::BoundedHlc { .. } => {
-                let before = self.last;
-                let time = before.time.max(physical.0);
-                let count = if time == before.time { before.count.saturating_add(1) } else { 0 };
-                self.last = Timestamp { time, count };
-            }
-        }
+        self.advance_past(self.last, clocks, physical);
         self.last
     }
 
     /// Takes in the stamp of a message or a client. Physical clocks ignore it.
     pub fn on_receive(&mut self, clocks: ClockKind, received: Timestamp, physical: LocalTime) {
-        if !clocks.accepts(received, physical) {
-            return;
+        if clocks.accepts(received, physical) {
+            self.advance_past(received, clocks, physical);
         }
+    }
+
+    /// A logical clock goes beyond its own last stamp and `received`.
+    fn advance_past(&mut self, received: Timestamp, clocks: ClockKind, physical: LocalTime) {
         match clocks {
             ClockKind::Physical => {}
             ClockKind::Lamport => {

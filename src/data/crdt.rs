@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use crate::base::{KeyId, NodeId, WriteId};
 
-use super::{CrdtUpdate, Dot, Timestamp, Value, Version, VersionVector, revision::RevisionPath};
+use super::{CrdtUpdate, Dot, Timestamp, Value, Version, VersionVector};
 
 /// The kind of value that a key holds; it never changes during a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -120,18 +120,8 @@ impl CrdtState {
 
     /// The state of a replica that lost its disk: it has seen nothing, not even the initial value.
     pub fn after_disk_loss(kind: ValueKind, key: KeyId) -> Self {
-        let (id, dot) = (WriteId(0), Dot { node: NodeId(0), counter: 0 });
-        let (stamp, context) = (Timestamp::at(i64::MIN), VersionVector::EMPTY);
-        let version = Version {
-            id,
-            key,
-            value: Value::Tombstone,
-            stamp,
-            dot,
-            context,
-            revisions: RevisionPath::NONE,
-            dependencies: None,
-        };
+        let dot = Dot { node: NodeId(0), counter: 0 };
+        let version = Version::new(WriteId(0), key, Value::Tombstone, Timestamp::at(i64::MIN), dot);
         Self { origin: CrdtOrigin::DiskLoss, ..Self::initial(kind, &version) }
     }
 
@@ -141,18 +131,9 @@ impl CrdtState {
         seen: VersionVector,
         name: &Version,
     ) -> Self {
-        let (value, context) = (contents.value(), seen);
         let Version { id, key, stamp, dot, .. } = *name;
-        let version = Arc::new(Version {
-            id,
-            key,
-            value,
-            stamp,
-            dot,
-            context,
-            revisions: RevisionPath::NONE,
-            dependencies: None,
-        });
+        let version =
+            Arc::new(Version { context: seen, ..Version::new(id, key, contents.value(), stamp, dot) });
         Self { contents, origin, newest, version }
     }
 

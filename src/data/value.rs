@@ -86,12 +86,8 @@ impl fmt::Display for Value {
             Self::Text(text) => f.write_str(text),
             Self::Number(number) => write!(f, "{number}"),
             Self::Set(elements) => {
-                f.write_str("{")?;
-                for (index, element) in elements.iter().enumerate() {
-                    let comma = if index > 0 { ", " } else { "" };
-                    write!(f, "{comma}{element}")?;
-                }
-                f.write_str("}")
+                let elements: Vec<String> = elements.iter().map(Self::to_string).collect();
+                write!(f, "{{{}}}", elements.join(", "))
             }
             Self::Update(update) => write!(f, "{update}"),
             Self::Tombstone => f.write_str("(deleted)"),

@@ -55,6 +55,13 @@ impl CausalOrder {
 }
 
 impl Version {
+    /// A version that was written on top of nothing.
+    #[inline]
+    pub fn new(id: WriteId, key: KeyId, value: Value, stamp: Timestamp, dot: Dot) -> Self {
+        let (context, revisions) = (VersionVector::EMPTY, RevisionPath::NONE);
+        Self { id, key, value, stamp, dot, context, revisions, dependencies: None }
+    }
+
     #[inline]
     pub fn relation(&self, other: &Self) -> CausalOrder {
         if self.id == other.id {

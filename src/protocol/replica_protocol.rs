@@ -5,7 +5,7 @@ use std::{borrow::Cow, sync::Arc};
 use crate::{
     action::{AntiEntropy, ClusterSettings, PromotionMethod},
     base::{KeyId, NodeId, OperationId, RandomPurpose, RandomStream, SimDuration, SimTime},
-    data::{ConflictResolution, RevisionPath, Timestamp, TimestampGenerator, Value, Version, VersionVector},
+    data::{ConflictResolution, Timestamp, TimestampGenerator, Value, Version},
 };
 
 use super::{
@@ -83,16 +83,7 @@ impl ReplicaContext<'_, '_> {
         let stamp = stamp.unwrap_or_else(|| clock.stamp_write(inputs.settings.clocks, inputs.clock));
         let id = *inputs.next_write;
         inputs.next_write.0 += 1;
-        Version {
-            id,
-            key,
-            value,
-            stamp,
-            dot,
-            context: VersionVector::EMPTY,
-            revisions: RevisionPath::NONE,
-            dependencies: None,
-        }
+        Version::new(id, key, value, stamp, dot)
     }
 }
 
