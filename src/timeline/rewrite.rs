@@ -49,30 +49,23 @@ impl TimelineRewrite {
 
 impl Timeline {
     /// Removes the last command before the playhead and replays the run up to the present instant.
-    pub fn undo(&mut self) -> Result<LoggedCommand, CannotTravel> {
-        let RewriteKind::Undone(taken) = self.complete_rewrite(self.prepare_undo()?) else {
-            return Err(CannotTravel::NothingToUndo);
-        };
-        Ok(taken)
+    pub fn undo(&mut self) -> Result<(), CannotTravel> {
+        self.prepare_undo().map(|rewrite| self.complete_rewrite(rewrite))
     }
 
     /// Restores the command that was undone last and replays the run up to the present instant.
-    pub fn redo(&mut self) -> Result<LoggedCommand, CannotTravel> {
-        let RewriteKind::Redone(back) = self.complete_rewrite(self.prepare_redo()?) else {
-            return Err(CannotTravel::NothingToRedo);
-        };
-        Ok(back)
+    pub fn redo(&mut self) -> Result<(), CannotTravel> {
+        self.prepare_redo().map(|rewrite| self.complete_rewrite(rewrite))
     }
 
     /// Makes a branch the line; the present line becomes a branch in its place.
     pub fn switch(&mut self, index: usize) -> Result<(), CannotTravel> {
-        self.complete_rewrite(self.prepare_switch(index)?);
-        Ok(())
+        self.prepare_switch(index).map(|rewrite| self.complete_rewrite(rewrite))
     }
 
-    fn complete_rewrite(&mut self, mut rewrite: TimelineRewrite) -> RewriteKind {
+    fn complete_rewrite(&mut self, mut rewrite: TimelineRewrite) {
         while rewrite.advance(usize::MAX) {}
-        self.replace_with(rewrite)
+        self.replace_with(rewrite);
     }
 
     pub fn prepare_undo(&self) -> Result<TimelineRewrite, CannotTravel> {

@@ -135,7 +135,7 @@ fn a_revision_in_slices_is_the_same_as_one_at_once() {
         slices.replace_with(revision);
     }
     assert_ne!(picture(&slices), before);
-    once.undo().and_then(|_| once.undo()).and_then(|_| once.redo()).expect("commands");
+    once.undo().and_then(|()| once.undo()).and_then(|()| once.redo()).expect("commands");
     assert_eq!(picture(&slices), picture(&once));
     assert_eq!((slices.log(), slices.can_redo()), (once.log(), true));
 }

@@ -13,19 +13,20 @@ impl Timeline {
     /// Performs steps up to the next visible one, at most `budget`.
     pub fn step_visibly(&mut self, budget: u64) -> Result<(), CannotTravel> {
         for _ in 0..budget {
-            let before = self.position().step;
-            if !self.step_within(SimTime(u64::MAX)) {
-                return Err(CannotTravel::Quiescent);
-            }
-            if self.showed_something_after(before) {
+            if self.step_and_look().ok_or(CannotTravel::Quiescent)? {
                 return Ok(());
             }
         }
         Err(CannotTravel::Quiescent)
     }
 
-    fn showed_something_after(&self, step: u64) -> bool {
-        self.journal.facts().rev().take_while(|fact| fact.at.step > step).any(|fact| is_visible(&fact.kind))
+    /// Performs the next step, and tells whether it was visible. `None` if there is no step.
+    fn step_and_look(&mut self) -> Option<bool> {
+        let before = self.position().step;
+        self.step_within(SimTime(u64::MAX)).then(|| {
+            let new = self.journal.facts().rev().take_while(|fact| fact.at.step > before);
+            new.map(|fact| &fact.kind).any(is_visible)
+        })
     }
 
     /// Moves the playhead to just before the last visible step.
@@ -58,12 +59,10 @@ impl Timeline {
     /// Runs to `end` and returns the position of the last visible step.
     fn find_last_visible(&mut self, end: RunPosition) -> Option<RunPosition> {
         let mut last = None;
-        while self.position().step < end.step {
-            let before = self.position().step;
-            if !self.step_within(SimTime(u64::MAX)) {
-                break;
-            }
-            if self.showed_something_after(before) {
+        while self.position().step < end.step
+            && let Some(was_visible) = self.step_and_look()
+        {
+            if was_visible {
                 last = Some(self.position());
             }
         }
