@@ -58,14 +58,11 @@ pub struct ClientView {
     pub policy: ClientPolicy,
     /// Its session token: by key, the versions that it must see. Its own writes come first.
     pub required_versions: Vec<(KeyId, Vec<WriteId>)>,
-    /// The timestamp that it carries from one replica to the next; `None` before its first answer.
-    pub observed_clock: Option<Timestamp>,
 }
 
 /// A version that a replica has received but hides until its dependencies arrive.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HeldBackView {
-    pub key: KeyId,
     pub write: WriteId,
     /// The missing dependencies.
     pub waits_for: Vec<(KeyId, WriteId)>,
@@ -85,7 +82,6 @@ pub struct LinksView {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HintView {
     pub target: NodeId,
-    pub key: KeyId,
     /// The newest write that it keeps.
     pub write: WriteId,
 }
@@ -209,13 +205,12 @@ impl Simulation {
         let node = &self.nodes[id.index()];
         let spec = &self.scenario.replicas[id.index()];
         let role = node.replica.role_label(&self.settings, &self.master);
-        let keys = || self.key_ids();
         ReplicaView {
             name: Arc::clone(&spec.name),
             zone: spec.zone.clone(),
             status: node.status,
-            held: keys().map(|key| node.replica.held(key).clone()).collect(),
-            owns: keys().map(|key| self.placement().is_owner(id, key)).collect(),
+            held: self.key_ids().map(|key| node.replica.held(key).clone()).collect(),
+            owns: self.key_ids().map(|key| self.placement().is_owner(id, key)).collect(),
             inbox: node.inbox.len(),
             dropped: node.dropped,
             skew: self.skew(id),
@@ -235,24 +230,23 @@ impl Simulation {
 
     /// The writes that `node` keeps for others.
     pub fn hints(&self, node: NodeId) -> impl Iterator<Item = HintView> {
-        self.nodes[node.index()].replica.leaderless().hints().filter_map(hint_view)
+        let hints = self.replica_at(node).leaderless().hints();
+        hints.filter_map(|(target, _, held)| Some(HintView { target, write: held.newest()? }))
     }
 
     /// Versions at `node` that wait for their dependencies.
     pub fn held_back(&self, node: NodeId) -> impl Iterator<Item = HeldBackView> {
-        let replica = &self.nodes[node.index()].replica;
-        replica.leaderless().held_back().filter_map(move |(key, held)| {
+        self.replica_at(node).leaderless().held_back().filter_map(move |(_, held)| {
             let blocked = self.dependency_check(node).blocked_by(held);
             let waits_for = blocked.iter().map(|dependency| (dependency.key, dependency.id)).collect();
-            Some(HeldBackView { key, write: held.newest()?, waits_for })
+            Some(HeldBackView { write: held.newest()?, waits_for })
         })
     }
 
     /// The identity of each message on its way for its random draws, apart from its link. A duplicate has its
     /// original's.
     pub fn message_seed_keys(&self) -> impl Iterator<Item = (MessageId, MessageSeedKey)> {
-        let held = self.held_messages.iter().map(|held| &held.message);
-        let all = self.arrivals().map(|(_, message)| message).chain(held);
+        let all = self.arrivals().map(|(_, message)| message).chain(self.held_messages());
         all.map(|message| (message.id, message.seed_key()))
     }
 
@@ -291,7 +285,6 @@ fn client_view((client, spec): (&ClientState, &crate::scenario::ClientSpec)) -> 
         bound_to: client.bound_to,
         policy: client.policy.clone(),
         required_versions: required.map(|(key, it)| (key, it.map(|v| v.id).collect())).collect(),
-        observed_clock: client.session.observed_clock(),
     }
 }
 
@@ -299,8 +292,4 @@ fn client_view((client, spec): (&ClientState, &crate::scenario::ClientSpec)) -> 
 fn common<T: PartialEq>(profiles: &[&LinkProfile], of: impl Fn(&LinkProfile) -> T) -> Option<T> {
     let first = of(profiles.first()?);
     profiles.iter().all(|profile| of(profile) == first).then_some(first)
-}
-
-fn hint_view((target, key, held): (NodeId, KeyId, &KeyState)) -> Option<HintView> {
-    held.newest().map(|write| HintView { target, key, write })
 }

@@ -16,7 +16,6 @@ pub struct Loss {
     pub key: KeyId,
     pub write: WriteId,
     pub value: String,
-    pub coordinator: NodeId,
     /// See [`WriteRecord::dropped_for`].
     pub dropped_for: Option<(WriteId, CausalOrder, RunPosition)>,
     pub reason: LossReason,
@@ -86,9 +85,9 @@ impl KeyHistory {
     }
 
     pub(super) fn describe_loss(&self, record: &WriteRecord, simulation: &Simulation) -> Loss {
-        let WriteRecord { id: write, coordinator, dropped_for, .. } = *record;
+        let WriteRecord { id: write, dropped_for, .. } = *record;
         let (value, why) = (record.version.value.to_string(), self.loss_text(record, simulation));
-        Loss { key: self.key, write, value, coordinator, dropped_for, reason: record.loss_reason(), why }
+        Loss { key: self.key, write, value, dropped_for, reason: record.loss_reason(), why }
     }
 
     /// Why a write is lost, in a few words; names a replica with a wrong clock.

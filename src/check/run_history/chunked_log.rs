@@ -63,10 +63,6 @@ impl<T, const CHUNK: usize> ChunkedLog<T, CHUNK> {
         }
     }
 
-    pub fn first(&self) -> Option<&T> {
-        self.get(0)
-    }
-
     pub fn last(&self) -> Option<&T> {
         self.newest.last()
     }
