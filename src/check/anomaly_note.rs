@@ -69,8 +69,7 @@ pub(super) struct WriteOrigin {
 
 #[derive(Debug, Clone)]
 pub(super) struct LossDetail {
-    pub(super) version: Arc<Version>,
-    pub(super) accepted: RunPosition,
+    pub(super) origin: WriteOrigin,
     pub(super) acked: Option<SimTime>,
     /// The write to which it gave way first, and when.
     pub(super) winner: Option<(Arc<Version>, SimTime)>,
@@ -102,7 +101,7 @@ impl AnomalyNote {
             AnomalyDetail::StaleRead { staleness, .. } => staleness.missing.first().copied(),
             AnomalyDetail::BrokenRead { missed: version, .. }
             | AnomalyDetail::BrokenOrder { shown: version, .. } => Some(version.id),
-            AnomalyDetail::Lost(loss) => Some(loss.version.id),
+            AnomalyDetail::Lost(loss) => Some(loss.origin.version.id),
             AnomalyDetail::Unavailable { .. } => None,
             AnomalyDetail::Described { write, .. } => *write,
         }
@@ -143,16 +142,12 @@ impl AnomalyNote {
                 (Some(lacked.evidence(&order, names)), text)
             }
             AnomalyDetail::Lost(loss) => {
-                let origin = WriteOrigin {
-                    version: Arc::clone(&loss.version),
-                    accepted: Some((loss.accepted, self.node)),
-                };
                 let winner = loss.winner.as_ref().map_or_else(String::new, |(winner, first)| {
                     sentence!(": it gave way to {}, first at {first}", names.write(winner))
                 });
-                let (write, why) = (names.write(&loss.version), &loss.why);
+                let (write, why) = (names.write(&loss.origin.version), &loss.why);
                 let text = sentence!("no replica holds {write} any more, and none will{winner} ({why})");
-                (Some(origin.evidence(&acknowledged(&loss.acked), names)), text)
+                (Some(loss.origin.evidence(&acknowledged(&loss.acked), names)), text)
             }
             AnomalyDetail::Unavailable { asked, action, may_have_happened, why } => {
                 let (key, verb) = (names.key(self.key), verb_of(action));

@@ -147,12 +147,11 @@ fn standard_normal(stream: &mut RandomStream) -> f64 {
 fn interpolate(points: &[(Probability, SimDuration)], stream: &mut RandomStream) -> SimDuration {
     let draw = stream.below(1_000_000);
     let above = points.iter().position(|(at, _)| u64::from(at.per_million()) >= draw);
-    let Some(above) = above else {
-        return points[points.len() - 1].1;
+    let above = match above {
+        None => return points[points.len() - 1].1,
+        Some(0) => return points[0].1,
+        Some(above) => above,
     };
-    if above == 0 {
-        return points[0].1;
-    }
     let ((low_at, low), (high_at, high)) = (points[above - 1], points[above]);
     let width = u64::from(high_at.per_million() - low_at.per_million()).max(1);
     let along = draw - u64::from(low_at.per_million());

@@ -246,7 +246,7 @@ impl Simulation {
     /// Ends an operation without an answer. `outcome` gets the numbers of received and of required responses.
     fn give_up(&mut self, op: OperationId, outcome: impl Fn(u16, u16) -> OperationOutcome) {
         let Some(open) = self.open.get(op) else { return };
-        let (node, required) = (open.node, open.required);
+        let OpenOperation { node, required, .. } = *open;
         let placement = Placement::new(&self.topology, &self.settings);
         let received = self.nodes[node.index()].replica.abandon(op, placement);
         self.finish(op, outcome(received, required));

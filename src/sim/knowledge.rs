@@ -20,10 +20,7 @@ impl Simulation {
     pub(super) fn set_liveness(&mut self, by: NodeId, about: NodeId, belief: Liveness) {
         let now = self.monotonic();
         if let Some(opinion) = &mut self.nodes[by.index()].liveness {
-            match belief {
-                Liveness::Up => opinion.mark_up(about),
-                Liveness::Down => opinion.mark_down(about, now),
-            }
+            opinion.set(about, belief, now);
             self.record(EventKind::LivenessChanged { by, about, belief });
         }
     }

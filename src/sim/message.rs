@@ -6,7 +6,7 @@ use crate::{
     base::{KeyId, MessageId, NodeId, OperationId, SimDuration, SimTime, WriteId},
     data::{KeyState, Timestamp, Version},
     net::MessageSeedKey,
-    protocol::{CorrelationId, MessageContents, MessageKind, ProtocolMessage, Replica},
+    protocol::{CorrelationId, Liveness, MessageContents, MessageKind, ProtocolMessage, Replica},
 };
 
 #[derive(Debug, Clone)]
@@ -156,13 +156,10 @@ impl PeerLiveness {
         Self { up: vec![true; count], down_since: vec![SimDuration::ZERO; count] }
     }
 
-    pub(super) fn mark_up(&mut self, node: NodeId) {
-        self.up[node.index()] = true;
-    }
-
     /// An earlier belief that the node is down keeps its time.
-    pub(super) fn mark_down(&mut self, node: NodeId, now: SimDuration) {
-        if std::mem::replace(&mut self.up[node.index()], false) {
+    pub(super) fn set(&mut self, node: NodeId, belief: Liveness, now: SimDuration) {
+        let was_up = std::mem::replace(&mut self.up[node.index()], belief == Liveness::Up);
+        if was_up && belief == Liveness::Down {
             self.down_since[node.index()] = now;
         }
     }

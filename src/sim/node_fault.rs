@@ -3,7 +3,7 @@
 use crate::{
     action::{NodeFault, NodeStatus},
     base::NodeId,
-    protocol::ReplicaEvent,
+    protocol::{Liveness, ReplicaEvent},
 };
 
 use super::{DropReason, EventKind, Simulation};
@@ -24,7 +24,7 @@ impl Simulation {
             }
             NodeFault::Restart => {
                 self.nodes[node.index()].status = NodeStatus::Up;
-                self.shared_liveness.mark_up(node);
+                self.shared_liveness.set(node, Liveness::Up, self.monotonic());
                 self.record(EventKind::NodeFault { node, fault, count: 0 });
                 self.reset_liveness(node);
                 self.run_replica(node, 0, ReplicaEvent::Restart);
@@ -47,7 +47,7 @@ impl Simulation {
     }
 
     fn crash(&mut self, fault: NodeFault, node: NodeId) {
-        self.shared_liveness.mark_down(node, self.monotonic());
+        self.shared_liveness.set(node, Liveness::Down, self.monotonic());
         let target = &mut self.nodes[node.index()];
         target.status = NodeStatus::Crashed;
         target.life += 1;

@@ -77,9 +77,7 @@ impl Simulation {
     /// The nearest running replica by typical latency, first of all `from` itself. Of equally near ones the
     /// first.
     fn nearest_up(&self, from: NodeId, excluded: &[NodeId]) -> Option<NodeId> {
-        let distance = |node: &NodeId| {
-            if *node == from { None } else { Some(self.network.typical(from, *node)) }
-        };
+        let distance = |node: &NodeId| (*node != from).then(|| self.network.typical(from, *node));
         self.node_ids()
             .filter(|node| self.accepts_connections(*node) && !excluded.contains(node))
             .min_by_key(|node| (distance(node), *node))

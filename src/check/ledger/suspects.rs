@@ -155,8 +155,7 @@ impl KeyHistory {
             Some((Arc::clone(&self.record(winner)?.version), first.at))
         };
         let detail = AnomalyDetail::Lost(Box::new(LossDetail {
-            version: Arc::clone(&record.version),
-            accepted: record.accepted,
+            origin: record.origin(),
             acked: record.acked.map(|(_, at)| at),
             winner: record.dropped_for.and_then(winner),
             why: self.loss_text(record, simulation),

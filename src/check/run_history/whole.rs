@@ -8,7 +8,7 @@ use super::chunked_log::{ChunkedLog, Nodes};
 use crate::{
     action::{Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee, SharedOperation},
     base::{ClientId, KeyId, NodeId, OperationId, PartitionId, Prefetch, RunPosition, WriteId},
-    check::{Anomalies, Anomaly, AnomalyKind, Staleness, history},
+    check::{Anomalies, Anomaly, AnomalyKind, Staleness, history::HistoryOutcome},
     data::Version,
     net::PartitionShape,
     sim::OperationOutcome,
@@ -108,11 +108,11 @@ impl RunHistory {
 impl RunOperation {
     /// `Fail` if certainly nothing was done, `Unknown` if that is uncertain: no answer in time, the coordinator
     /// crashed, or the run ended first.
-    pub fn outcome(&self) -> history::HistoryOutcome {
+    pub fn outcome(&self) -> HistoryOutcome {
         match &self.answer {
-            Some(answer) if answer.is_ok() => history::HistoryOutcome::Ok,
-            Some(answer) if answer.is_refusal() => history::HistoryOutcome::Fail,
-            Some(_) | None => history::HistoryOutcome::Unknown,
+            Some(answer) if answer.is_ok() => HistoryOutcome::Ok,
+            Some(answer) if answer.is_refusal() => HistoryOutcome::Fail,
+            Some(_) | None => HistoryOutcome::Unknown,
         }
     }
 
@@ -156,13 +156,11 @@ impl RunOperation {
             return Standing::Waiting;
         }
         match (self.outcome(), &*self.act, &self.staleness) {
-            (history::HistoryOutcome::Fail, ..) => Standing::Refused,
-            (history::HistoryOutcome::Unknown, ..) => Standing::Unknown,
-            (history::HistoryOutcome::Ok, _, Some(staleness)) => Standing::Stale(staleness),
-            (history::HistoryOutcome::Ok, KeyOperation::Read, None) => Standing::Fresh,
-            (history::HistoryOutcome::Ok, KeyOperation::Write { .. } | KeyOperation::Update(_), None) => {
-                Standing::Acknowledged
-            }
+            (HistoryOutcome::Fail, ..) => Standing::Refused,
+            (HistoryOutcome::Unknown, ..) => Standing::Unknown,
+            (HistoryOutcome::Ok, _, Some(staleness)) => Standing::Stale(staleness),
+            (HistoryOutcome::Ok, KeyOperation::Read, None) => Standing::Fresh,
+            (HistoryOutcome::Ok, _, None) => Standing::Acknowledged,
         }
     }
 }
