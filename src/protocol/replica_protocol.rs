@@ -5,11 +5,11 @@ use std::{borrow::Cow, sync::Arc};
 use crate::{
     action::{AntiEntropy, ClusterSettings, PromotionMethod},
     base::{KeyId, NodeId, OperationId, RandomPurpose, RandomStream, SimDuration, SimTime},
-    data::{ConflictResolution, RevisionPath, Timestamp, TimestampGenerator, Value, Version, VersionVector},
+    data::{ConflictResolution, Timestamp, TimestampGenerator, Value, Version},
 };
 
 use super::{
-    ClientRequest, CoordinatorAction, OperationOutcome, Placement, ProtocolMessage, ReplicaInputs,
+    ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ProtocolMessage, ReplicaInputs,
     ReplicaOutput, Store, Timer, chain::ChainMaster, sql::policy::AdminOrder,
 };
 
@@ -40,8 +40,12 @@ impl ReplicaContext<'_, '_> {
         version
     }
 
+    pub(super) fn report(&mut self, event: EventKind) {
+        self.out.push(ReplicaOutput::Report(event));
+    }
+
     pub(super) fn record_action(&mut self, op: OperationId, key: KeyId, effort: CoordinatorAction) {
-        self.out.push(ReplicaOutput::CoordinatorActed { op, key, effort });
+        self.report(EventKind::CoordinatorActed { op, node: self.me, key, effort });
     }
 
     pub(super) fn set_timer(&mut self, timer: Timer, after: SimDuration) {
@@ -79,16 +83,7 @@ impl ReplicaContext<'_, '_> {
         let stamp = stamp.unwrap_or_else(|| clock.stamp_write(inputs.settings.clocks, inputs.clock));
         let id = *inputs.next_write;
         inputs.next_write.0 += 1;
-        Version {
-            id,
-            key,
-            value,
-            stamp,
-            dot,
-            context: VersionVector::EMPTY,
-            revisions: RevisionPath::NONE,
-            dependencies: None,
-        }
+        Version::new(id, key, value, stamp, dot)
     }
 }
 

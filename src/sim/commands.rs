@@ -6,19 +6,17 @@ use crate::{
     action::{ClientChange, Command, HealTarget, SettingChange, WorkloadSwitch},
     base::{ClientId, KeyId, NodeId},
     net::Partition,
-    protocol::AdminCommand,
+    protocol::{AdminCommand, ReplicaEvent},
 };
 
 use super::{
-    CommandError, EventKind, Fact, Simulation,
-    client::ClientState,
-    command_check::{CommandCheck, matching_partitions},
+    CommandError, EventKind, Fact, Simulation, client::ClientState, command_check::matching_partitions,
 };
 
 impl Simulation {
     /// Applies a command now, as one step. A refused command changes nothing and counts as no step.
     pub fn apply(&mut self, command: &Command, facts: &mut Vec<Fact>) -> Result<(), CommandError> {
-        CommandCheck { run: self }.check(command)?;
+        self.check_command(command)?;
         self.step += 1;
         self.forecasts.clear();
         mem::swap(&mut self.facts, facts);
@@ -28,12 +26,6 @@ impl Simulation {
         }
         mem::swap(&mut self.facts, facts);
         Ok(())
-    }
-
-    /// The first error among the commands of one call, without applying any. A call may let a client leave, let a client
-    /// join and add a key, in this order; then it submits one operation of that client on that key.
-    pub fn check_call(&self, commands: &[Command]) -> Result<(), CommandError> {
-        CommandCheck { run: self }.check_call(commands)
     }
 
     fn execute(&mut self, command: &Command) {
@@ -66,10 +58,10 @@ impl Simulation {
             Command::Leave(client) => self.leave(*client),
             Command::SetClient { client, change } => self.set_client(*client, change),
             Command::Promote(node, how) => {
-                self.run_admin_command(AdminCommand::Promote(*how), *node, self.step);
+                self.run_replica(*node, self.step, ReplicaEvent::Admin(AdminCommand::Promote(*how)));
             }
             Command::Admin(node, order) => {
-                self.run_admin_command(AdminCommand::Sql(*order), *node, self.step);
+                self.run_replica(*node, self.step, ReplicaEvent::Admin(AdminCommand::Sql(*order)));
             }
             Command::Workload(WorkloadSwitch::Start) => self.start_workload(),
             Command::Workload(WorkloadSwitch::Stop) => self.workload.running = false,
@@ -87,7 +79,7 @@ impl Simulation {
     fn repair(&mut self, only: Option<NodeId>) {
         for node in self.node_ids().filter(|node| only.is_none_or(|only| only == *node)) {
             if self.is_up(node) {
-                self.run_admin_command(AdminCommand::Repair, node, 0);
+                self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Repair));
             }
         }
     }
@@ -112,7 +104,7 @@ impl Simulation {
         }
         for node in self.node_ids() {
             if self.settings.sql().is_some() && self.is_up(node) {
-                self.run_admin_command(AdminCommand::Reload, node, 0);
+                self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Reload));
             }
         }
     }

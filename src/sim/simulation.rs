@@ -11,8 +11,8 @@ use crate::{
     data::{CrdtState, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
     net::{ActivePartitions, Network},
     protocol::{
-        AdminCommand, Placement, Replica, ReplicaInputs, ReplicaOutput, Timer, Topology, chain::ChainMaster,
-        sql::LockStore,
+        AdminCommand, Placement, Replica, ReplicaEvent, ReplicaInputs, ReplicaOutput, Timer, Topology,
+        chain::ChainMaster, sql::LockStore,
     },
     scenario::{ClientSpec, Scenario},
 };
@@ -45,7 +45,7 @@ pub struct Simulation {
     pub(super) forecasts: ForecastCache,
     pub(super) held_messages: Vec<HeldMessage>,
     pub(super) stalled_connections: StalledConnections,
-    pub(super) nodes: Vec<SimulatedNode>,
+    pub(crate) nodes: Vec<SimulatedNode>,
     /// The beliefs that all replicas share: a crash is known at once (it refuses connections), a partition or
     /// a freeze is only silence.
     pub(super) shared_liveness: PeerLiveness,
@@ -65,10 +65,10 @@ pub struct Simulation {
     /// Messages on their way, idle gossip included.
     pub(super) in_flight: usize,
     pub(super) workload: WorkloadGenerator,
-    /// Used by chain replication only.
-    pub(super) master: ChainMaster,
+    /// Used by chain replication only: the process that decides the order of its replicas.
+    pub(crate) master: ChainMaster,
     /// Used under Patroni only: its etcd, and by replica the balancer's opinion for each pool.
-    pub(super) etcd: LockStore,
+    pub(crate) etcd: LockStore,
     pub(super) health_checks: Vec<[HealthCheck; 2]>,
     /// See [`Self::track_knowledge`].
     pub(super) tracks_knowledge: bool,
@@ -235,8 +235,8 @@ impl Simulation {
 
     /// Every replica sets its first timers.
     pub(super) fn start_replicas(&mut self) {
-        for index in 0..self.nodes.len() {
-            self.run_replica(NodeId::at(index), 0, Replica::start);
+        for node in self.node_ids() {
+            self.run_replica(node, 0, ReplicaEvent::Start);
         }
         debug_assert!(self.facts.is_empty(), "to set a timer is no fact");
     }
@@ -318,7 +318,7 @@ impl Simulation {
         };
         self.queue.push(self.now + settings.every, ScheduledEvent::Gossip(node));
         if self.nodes[node.index()].status == NodeStatus::Up && !self.gossip_at_once(node, settings) {
-            self.run_admin_command(AdminCommand::Exchange(settings), node, 0);
+            self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Exchange(settings)));
         }
     }
 
@@ -335,9 +335,7 @@ impl Simulation {
         if target.status.queues_messages() {
             target.fired_timers.push(timer);
         } else if target.status == NodeStatus::Up {
-            self.run_replica(node, timer.cause(), |replica, inputs, out| {
-                replica.handle_timer(timer, inputs, out);
-            });
+            self.run_replica(node, timer.cause(), ReplicaEvent::Timer(timer));
         }
     }
 
@@ -369,12 +367,7 @@ impl Simulation {
 
     /// Lets one replica act, then performs its outputs. `cause` identifies the operation that it acts for:
     /// its messages and their answers inherit it.
-    pub(super) fn run_replica(
-        &mut self,
-        node: NodeId,
-        cause: u64,
-        action: impl FnOnce(&mut Replica, &mut ReplicaInputs<'_>, &mut Vec<ReplicaOutput>),
-    ) {
+    pub(super) fn run_replica(&mut self, node: NodeId, cause: u64, event: ReplicaEvent<'_>) {
         let mut outputs = mem::take(&mut self.scratch);
         let (clock, monotonic) = (self.clock(node), self.monotonic());
         let SimulatedNode { replica, liveness, .. } = &mut self.nodes[node.index()];
@@ -394,10 +387,10 @@ impl Simulation {
             partitions: &self.partitions,
             network: &self.network,
         };
-        action(replica, &mut inputs, &mut outputs);
+        replica.handle(event, &mut inputs, &mut outputs);
         let mut stored = false;
         for output in outputs.drain(..) {
-            stored |= matches!(output, ReplicaOutput::Stored { .. });
+            stored |= matches!(output, ReplicaOutput::Report(EventKind::Stored { .. }));
             self.apply_output(node, output, cause);
         }
         self.scratch = outputs;
@@ -406,60 +399,25 @@ impl Simulation {
         }
     }
 
-    pub(super) fn run_admin_command(&mut self, command: AdminCommand, node: NodeId, cause: u64) {
-        self.run_replica(node, cause, |replica, inputs, out| {
-            replica.handle_admin(command, inputs, out);
-        });
-    }
-
     pub(super) fn apply_output(&mut self, node: NodeId, output: ReplicaOutput, cause: u64) {
         #[cfg(test)]
         let Some(output) = self.corrupt_output(output) else { return };
-        let kind = match output {
-            ReplicaOutput::Send { to, body } => return self.send((node, to), body, cause),
-            ReplicaOutput::Reply { op, answer } => return self.on_reply(op, answer),
+        match output {
+            ReplicaOutput::Send { to, body } => self.send((node, to), body, cause),
+            ReplicaOutput::Reply { op, answer } => self.on_reply(op, answer),
             ReplicaOutput::SetTimer { timer, after } => {
                 let life = self.nodes[node.index()].life;
                 self.queue.push(self.now + after, ScheduledEvent::Timer { node, life, timer });
-                return;
             }
-            ReplicaOutput::LivenessChanged { about, belief } => {
-                return self.set_liveness(node, about, belief);
-            }
+            ReplicaOutput::LivenessChanged { about, belief } => self.set_liveness(node, about, belief),
             ReplicaOutput::Accepted { op, version } => {
                 if let Some(open) = self.open.get_mut(op) {
                     open.version = Some(Arc::clone(&version));
                 }
-                EventKind::Accepted { op, node, version }
+                self.record(EventKind::Accepted { op, node, version });
             }
-            ReplicaOutput::CoordinatorActed { op, key, effort } => {
-                EventKind::CoordinatorActed { op, node, key, effort }
-            }
-            ReplicaOutput::Stored { key, write, content, over } => {
-                EventKind::Stored { node, key, write, content, over }
-            }
-            ReplicaOutput::HeldBack { key, write, waits_for } => {
-                EventKind::HeldBack { node, key, write, waits_for }
-            }
-            ReplicaOutput::Rejected { key, write, winner, relation } => {
-                EventKind::Rejected { node, key, write, winner, relation }
-            }
-            ReplicaOutput::Purged { key, write } => EventKind::Purged { node, key, write },
-            ReplicaOutput::Discarded { key, write, why, content, instead } => {
-                EventKind::Discarded { node, key, write, why, content, instead }
-            }
-            ReplicaOutput::Replication(news) => EventKind::Replication { node, news },
-            ReplicaOutput::HintStored { target, key, write, over } => {
-                EventKind::HintStored { holder: node, target, key, write, over }
-            }
-            ReplicaOutput::HintDelivered { target, key, write } => {
-                EventKind::HintDelivered { holder: node, target, key, write }
-            }
-            ReplicaOutput::HintExpired { target, key, write } => {
-                EventKind::HintExpired { holder: node, target, key, write }
-            }
-        };
-        self.record(kind);
+            ReplicaOutput::Report(event) => self.record(event),
+        }
     }
 
     pub(super) fn record(&mut self, kind: EventKind) {
