@@ -8,7 +8,8 @@
 //!
 //! Unlike the paper, writer and reader each coordinate from a random replica, and messages from a replica to itself take no
 //! time. With a workload the coordinator is any replica of the cluster, otherwise one that holds the key. Delays and levels
-//! hints, gossip, sessions, and the order of a link.
+//! are those of the moment. The model leaves out other writes, loss, partitions, crashes, repair, hints, gossip, sessions, and
+//! the order of a link.
 
 use crate::{
     action::{CountedReplicas, OperationKind, ReadTargets, RequiredResponses, WritePropagation},
