@@ -1,8 +1,8 @@
 //! A snapshot: a copy of the run at one instant, and the state of the laboratory around it. The screen, the server and
 //! the exports ask it on their own threads. It computes an answer when the first of them asks.
 //!
-//! The laboratory computes only event lines and verdicts ahead: they remember what the run has forgotten since. So a
-//! reader that skips snapshots misses none of them.
+//! The laboratory computes only event lines and consistency models ahead: they remember what the run has forgotten
+//! since. So a reader that skips snapshots misses none of them.
 
 use std::{
     cmp::Reverse,

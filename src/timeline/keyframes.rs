@@ -119,9 +119,9 @@ pub(super) struct Keyframes {
     next: u64,
 }
 
-/// The fewest steps between two keyframes.
+/// The fewest steps between two keyframes; for a large state, half as many as it weighs.
 pub(super) const INTERVAL: u64 = 1_024;
-/// The most steps between two new keyframes, unless the state is very large: a seek repeats them within one frame of the screen.
+/// At the end of the line keyframes are eight times as far apart, up to this number of steps: a first seek repeats them in 30 ms.
 pub(super) const MAX_INTERVAL: u64 = 60_000;
 const MAX_FRAMES: usize = 48;
 /// All frames together weigh at most this (some 25 MB), where that leaves [`MIN_FRAMES`].
@@ -177,8 +177,8 @@ impl Keyframes {
     #[inline(never)]
     fn is_due(&mut self, state: &RunState, end: u64) -> bool {
         let (step, weight) = (state.simulation.position().step, state.weight());
-        let interval = if step < end { weight / 4 } else { MAX_INTERVAL.min(4 * weight).max(weight / 2) };
-        let (interval, before) = (interval.max(INTERVAL), self.index_at_step(step));
+        let sparse = if step < end { 0 } else { MAX_INTERVAL.min(4 * weight) };
+        let (interval, before) = (sparse.max(weight / 2).max(INTERVAL), self.index_at_step(step));
         self.next = self.frames[before].step() + interval;
         if let Some(after) =
             self.frames.get(before + 1).filter(|after| after.step() < self.next.max(step) + interval / 2)
