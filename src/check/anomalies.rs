@@ -173,6 +173,11 @@ impl Anomalies {
         self.chunks_from(0).flat_map(AnomalyChunk::anomalies)
     }
 
+    /// The positions of the remembered ones, oldest first. Describes none of them.
+    pub fn positions(&self) -> impl Iterator<Item = RunPosition> {
+        self.chunks_from(0).flat_map(|chunk| &chunk.notes).map(|note| note.at)
+    }
+
     /// Those that came to light in step `step`.
     pub fn in_step(&self, step: u64) -> impl Iterator<Item = &Arc<Anomaly>> {
         self.from(step).take_while(move |anomaly| anomaly.at.step == step)

@@ -59,7 +59,7 @@ fn symbols<'a>(ui: &'a Ui, snapshot: &'a Snapshot) -> impl Iterator<Item = (SimT
     };
     let branches = snapshot.fork_points().into_iter().map(|at| (at, TimelineSymbol::Branch));
     let commands = snapshot.run.log().iter().map(command);
-    let anomalies = snapshot.run.known_anomalies().iter().map(|it| (it.at.at, TimelineSymbol::Anomaly));
+    let anomalies = snapshot.run.known_anomalies().positions().map(|at| (at.at, TimelineSymbol::Anomaly));
     let marks = ui.marks.iter().map(|mark| (mark.at.at, TimelineSymbol::Mark(mark.number)));
     let end = snapshot.end.at;
     branches.chain(commands).chain(anomalies).chain(marks).filter(move |(at, _)| *at <= end)
