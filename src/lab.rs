@@ -38,6 +38,7 @@ pub mod search;
 mod server_info;
 mod snapshot;
 mod snapshot_cache;
+mod snapshot_replicas;
 mod speed;
 mod step_focus;
 mod step_parts;

@@ -68,7 +68,7 @@ pub(super) use list_contents::{
     action_entries, branch_entries, glossary_entries, link_entries, palette_entries, preset_entries,
     with_heading,
 };
-pub(super) use list_entry::{ListChoice, ListEntry, PartitionEdit};
+pub(super) use list_entry::{ListChoice, ListEntry};
 pub(super) use message_list::{message_entries, message_fault_entries};
 pub use options::{ClusterLayout, Motion, Toggle, UiOptions};
 pub(super) use overlay::{ListKind, Overlay};
@@ -79,7 +79,7 @@ pub(super) use question_panel::{
     ChoiceKind, QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
 };
 pub(super) use selection::Selection;
-pub(super) use session_editor::{badges, change_session, session_entries};
+pub(super) use session_editor::{badges, session_entries};
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_condition::StopCondition;
 pub(super) use stop_list::{anomaly_stop_entries, stop_entries, track_entries};

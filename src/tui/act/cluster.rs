@@ -1,27 +1,22 @@
 //! Operations of clients, and faults of replicas, links and messages.
 
 use crate::{
-    action::{ClientSpec, Command, HealTarget, KeyOperation, PromotionMethod},
+    action::{ClientSpec, Command, KeyOperation, PromotionMethod},
     base::{MessageId, NodeId},
     lab::{LaboratoryRequest, Snapshot},
     sentences::Refusal,
     tui::{
         registry::Action,
         ui::{
-            ActionResult, CommandPlan, Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay,
-            PartitionEdit, PartitionEditor, Ui, admin_entries, check_several_replicas, link_entries,
-            message_entries, message_fault_entries, request_from_key,
+            ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay, PartitionEditor, Ui,
+            admin_entries, check_several_replicas, link_entries, message_entries, message_fault_entries,
+            request_from_key,
         },
     },
 };
 
 impl Ui {
-    pub(super) fn submit(
-        &mut self,
-        action: Action,
-        operation: KeyOperation,
-        snapshot: &Snapshot,
-    ) -> Vec<Effect> {
+    pub(super) fn submit(&self, action: Action, operation: KeyOperation, snapshot: &Snapshot) -> Vec<Effect> {
         request_from_key(action, vec![Command::Submit(self.selection.operation(operation, snapshot))])
     }
 
@@ -34,9 +29,9 @@ impl Ui {
     pub(super) fn add_guest(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let is_taken = snapshot.view.active_clients().any(|(_, client)| &*client.name == "guest");
         let name = if is_taken { "visitor" } else { "guest" };
-        let commands = vec![Command::Join(ClientSpec::new(name, self.selection.replica))];
+        let join = Command::Join(ClientSpec::new(name, self.selection.replica));
         let confirmation = format!("{name} joins as a second client; i again acts as {name}");
-        self.execute(Action::Client, CommandPlan { commands, confirmation }, snapshot)
+        self.execute(Action::Client, CommandPlan::new(join, confirmation), snapshot)
     }
 
     /// Where monitors watch the primary, the user chooses between three methods.
@@ -90,30 +85,13 @@ impl Ui {
     }
 
     /// The list stays open until the partition is complete.
-    pub(super) fn edit_partition(
-        &mut self,
-        edit: PartitionEdit,
-        mut list: FilterList,
-        snapshot: &Snapshot,
-    ) -> ActionResult {
-        let (commands, confirmation) = match edit {
-            PartitionEdit::Move(node) => {
-                self.partition_editor.move_replica(node);
-                list.entries = self.partition_editor.entries(snapshot);
-                list.selected = list.selected.min(list.filtered().len().saturating_sub(1));
-                return Ok(self.open_overlay(Overlay::Choice(ListKind::PartitionSides, list)));
-            }
-            PartitionEdit::HealOne(id) => {
-                (vec![Command::Heal(HealTarget::One(id))], format!("partition {} is healed", id.0 + 1))
-            }
-            PartitionEdit::Partition | PartitionEdit::PartitionOneWay => {
-                let commands = self.partition_editor.commands(edit, snapshot).inspect_err(|_| {
-                    self.overlay = Overlay::Choice(ListKind::PartitionSides, list);
-                })?;
-                (commands, "partitioned: messages die between the two sides".into())
-            }
-        };
-        Ok(self.execute(Action::Groups, CommandPlan { commands, confirmation }, snapshot))
+    pub(super) fn move_to_other_side(&mut self, node: NodeId, snapshot: &Snapshot) -> Vec<Effect> {
+        self.partition_editor.move_replica(node);
+        if let Some(list) = self.overlay.list_of(ListKind::PartitionSides) {
+            list.entries = self.partition_editor.entries(snapshot);
+            list.selected = list.selected.min(list.filtered().len().saturating_sub(1));
+        }
+        Vec::new()
     }
 
     /// Pauses the clock, so that the messages in the list stay on their way.

@@ -12,7 +12,7 @@ use crate::{
         registry::Action,
         ui::{
             ActionResult, ClusterLayout, Effect, FilterList, ListChoice, ListKind, Overlay, Prompt,
-            PromptKind, Toggle, Ui, change_session, parse_condition, request_from_key,
+            PromptKind, Toggle, Ui, parse_condition, request_from_key,
         },
     },
 };
@@ -151,7 +151,11 @@ impl Ui {
 
     fn choose(&mut self, kind: ListKind, list: FilterList, snapshot: &Snapshot) -> ActionResult {
         let request = |request| vec![Effect::Request(request)];
-        Ok(match list.selected_choice() {
+        let choice = list.selected_choice();
+        if choice.keeps_list_open() {
+            self.overlay = Overlay::Choice(kind, list);
+        }
+        Ok(match choice {
             ListChoice::Action(action) => {
                 if kind == ListKind::Help {
                     self.back_to_question();
@@ -161,10 +165,13 @@ impl Ui {
             ListChoice::Link(action, other) => self.change_link(action, other, snapshot)?,
             ListChoice::Branch(index) => request(LaboratoryRequest::Switch(index)),
             ListChoice::Mark(number) => self.go_to_mark(number, snapshot)?,
-            ListChoice::SessionSetting(index) => {
-                self.overlay = Overlay::Choice(kind, list);
-                let command = change_session(index, &mut self.selection, snapshot)?;
-                command.map_or_else(Vec::new, |it| request_from_key(Action::Session, vec![it]))
+            ListChoice::Session(change) => {
+                let command = Command::SetClient { client: self.selection.client, change };
+                request_from_key(Action::Session, vec![command])
+            }
+            ListChoice::ToggleRouting => {
+                self.selection.is_routed = !self.selection.is_routed;
+                Vec::new()
             }
             ListChoice::Moment(at, node) => {
                 self.selection.replica = node;
@@ -174,29 +181,20 @@ impl Ui {
             ListChoice::Until(condition) if kind == ListKind::Track => self.track(condition, snapshot),
             ListChoice::Until(condition) => self.run_until(condition, snapshot),
             ListChoice::Message(id) => self.open_message_faults(id, snapshot)?,
-            ListChoice::MessageFault(id, fault) => {
-                self.status.show_when_done(snapshot, "done; space lets time go on, u undoes".into());
-                request_from_key(Action::Messages, vec![Command::Message { id, fault }])
-            }
+            ListChoice::Plan(action, plan) => self.execute(action, plan, snapshot),
             ListChoice::Promotion(method) => self.promote_by(method, snapshot),
             ListChoice::Admin(order) => {
                 request_from_key(Action::RepairNow, vec![Command::Admin(self.selection.replica, order)])
             }
-            ListChoice::PartitionEdit(edit) => self.edit_partition(edit, list, snapshot)?,
+            ListChoice::OtherSide(node) => self.move_to_other_side(node, snapshot),
             ListChoice::Candidate(chosen) => self.compare_with(&chosen),
             ListChoice::Copy(what, text) => vec![Effect::Copy { what: what.into(), text }],
             ListChoice::Name(name) => vec![Effect::OpenPreset(name)],
             ListChoice::ResumeLesson(lesson, step) => {
                 vec![Effect::OpenPreset(lesson), Effect::Request(LaboratoryRequest::RunScriptTo(step))]
             }
-            ListChoice::Verdict => {
-                self.overlay = Overlay::Choice(kind, list);
-                return Err(Refusal::NothingBroken);
-            }
-            ListChoice::Term(_) | ListChoice::Heading => {
-                self.overlay = Overlay::Choice(kind, list);
-                return Err(Refusal::NoMatch);
-            }
+            ListChoice::Refused(why) => return Err(why),
+            ListChoice::Term(_) | ListChoice::Heading => return Err(Refusal::NoMatch),
             option => self.set_option(&option, snapshot)?,
         })
     }

@@ -11,7 +11,7 @@ use crate::{
     data::{ClockKind, Timestamp},
     lab::{ReplicaFreshness, Snapshot},
     protocol::primary::{ConnectionState, MemberRole},
-    sentences::LUCK_OFFER,
+    sentences::{LUCK_OFFER, guarantee_text},
     sim::{NodeStatus, RegionView, ReplicaView, UpstreamView},
     terminal::paint::{Buffer, ColourRole, Line, Painter, Rect, Span, join, spans_width, wrap, wrap_words},
     tui::{
@@ -290,7 +290,7 @@ fn add_session(fields: &mut FieldWriter<'_, '_>, ui: &Ui, snapshot: &Snapshot) {
     if policy.guarantees.is_empty() {
         return;
     }
-    let promised = join(policy.guarantees.iter().map(|guarantee| guarantee.name().replace('_', " ")), ", ");
+    let promised = join(policy.guarantees.iter().map(|guarantee| guarantee_text(*guarantee)), ", ");
     fields.add("client", &format!("{} is promised {promised}, by {}", client.name, policy.mechanism.name()));
     if policy.mechanism == SessionMechanism::Token {
         let entries = client.required_versions.iter().filter(|(_, writes)| !writes.is_empty());

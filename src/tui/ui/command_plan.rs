@@ -20,7 +20,7 @@ use crate::{
 
 use super::Selection;
 
-#[derive(Debug)]
+#[derive(Debug, Clone, PartialEq)]
 pub(crate) struct CommandPlan {
     pub(crate) commands: Vec<Command>,
     pub(crate) confirmation: String,
@@ -29,7 +29,7 @@ pub(crate) struct CommandPlan {
 type PlanResult = Result<CommandPlan, Refusal>;
 
 impl CommandPlan {
-    fn new(command: Command, confirmation: impl Into<String>) -> Self {
+    pub(crate) fn new(command: Command, confirmation: impl Into<String>) -> Self {
         Self { commands: vec![command], confirmation: confirmation.into() }
     }
 

@@ -1,9 +1,10 @@
 //! A line of a list, and what choosing it means.
 
 use crate::{
-    action::{AdminOrder, MessageFault, PromotionMethod},
-    base::{MessageId, NodeId, PartitionId, RunPosition},
+    action::{AdminOrder, ClientChange, PromotionMethod},
+    base::{MessageId, NodeId, RunPosition},
     scenario::terms::GlossaryTerm,
+    sentences::Refusal,
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
         find::{MatchRank, PRESETS, match_rank},
@@ -12,7 +13,7 @@ use crate::{
     },
 };
 
-use super::{ClusterLayout, Motion, StopCondition, Toggle};
+use super::{ClusterLayout, CommandPlan, Motion, StopCondition, Toggle};
 
 #[derive(Debug, Clone)]
 pub(crate) struct ListEntry {
@@ -28,12 +29,14 @@ pub(crate) enum ListChoice {
     /// The other end of a link to partition or restore.
     Link(Action, NodeId),
     Branch(usize),
-    /// The index of a setting of the selected client's session.
-    SessionSetting(usize),
+    /// A change of the selected client's session.
+    Session(ClientChange),
+    /// Whether `w` and `r` go to the selected replica or follow the client's route.
+    ToggleRouting,
     /// The index of a key of an imported history.
     HistoryKey(usize),
-    /// A verdict without a moment to go to.
-    Verdict,
+    /// Choosing it only says why it does nothing. The list stays open.
+    Refused(Refusal),
     /// A preset.
     Name(String),
     /// A moment to go to, and the replica to select there.
@@ -44,10 +47,12 @@ pub(crate) enum ListChoice {
     /// A lesson, and the next step of its script when the user left it.
     ResumeLesson(String, usize),
     Message(MessageId),
-    MessageFault(MessageId, MessageFault),
+    /// Commands, as if the key of this action gave them.
+    Plan(Action, CommandPlan),
     Promotion(PromotionMethod),
     Admin(AdminOrder),
-    PartitionEdit(PartitionEdit),
+    /// Puts the replica on the other side in the partition editor.
+    OtherSide(NodeId),
     View(View),
     Layout(ClusterLayout),
     Theme(ThemeKind),
@@ -64,15 +69,11 @@ pub(crate) enum ListChoice {
     Heading,
 }
 
-/// What an entry of the partition editor does.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum PartitionEdit {
-    /// Puts the replica on the other side.
-    Move(NodeId),
-    Partition,
-    /// Drops only the messages from the first side.
-    PartitionOneWay,
-    HealOne(PartitionId),
+impl ListChoice {
+    pub(crate) fn keeps_list_open(&self) -> bool {
+        use ListChoice::{Heading, OtherSide, Refused, Session, Term, ToggleRouting};
+        matches!(self, Session(_) | ToggleRouting | OtherSide(_) | Refused(_) | Term(_) | Heading)
+    }
 }
 
 impl ListEntry {

@@ -1,13 +1,14 @@
 //! The list of messages on their way, and what the user can do to one of them.
 
 use crate::{
-    action::MessageFault,
+    action::{Command, MessageFault},
     base::{MessageId, SimDuration},
     lab::Snapshot,
     sim::{BlockedBy, MessageView},
+    tui::registry::Action,
 };
 
-use super::{ListChoice, ListEntry};
+use super::{CommandPlan, ListChoice, ListEntry};
 
 /// The next to arrive first.
 pub(crate) fn message_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
@@ -38,6 +39,10 @@ fn message_entry(message: &MessageView, snapshot: &Snapshot) -> ListEntry {
 pub(crate) fn message_fault_entries(id: MessageId, snapshot: &Snapshot) -> Vec<ListEntry> {
     let delay = SimDuration(snapshot.view.links.delay.unwrap_or(SimDuration::secs(1)).0.max(1_000_000));
     let later = format!("it comes {delay} later");
+    let entry = |(label, text, fault)| {
+        let plan = CommandPlan::new(Command::Message { id, fault }, "done; space lets time go on, u undoes");
+        ListEntry::new(ListChoice::Plan(Action::Messages, plan), label, text)
+    };
     [
         ("deliver", "it arrives now, if no partition stands in its way", MessageFault::Deliver),
         ("drop", "it is lost", MessageFault::Drop),
@@ -45,6 +50,6 @@ pub(crate) fn message_fault_entries(id: MessageId, snapshot: &Snapshot) -> Vec<L
         ("delay", &later, MessageFault::Delay(delay)),
         ("hold", "it stays where it is until you deliver, delay or drop it", MessageFault::Hold),
     ]
-    .map(|(label, text, fault)| ListEntry::new(ListChoice::MessageFault(id, fault), label, text))
+    .map(entry)
     .into()
 }

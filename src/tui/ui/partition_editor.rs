@@ -1,14 +1,15 @@
 //! The list in which one puts the two sides of a partition together, or heals one partition of several.
 
 use crate::{
-    action::Command,
+    action::{Command, HealTarget},
     base::NodeId,
     lab::Snapshot,
     net::PartitionShape,
-    sentences::{Refusal, partition_side},
+    sentences::{Refusal, partition_name, partition_side},
+    tui::registry::Action,
 };
 
-use super::{ListChoice, ListEntry, PartitionEdit};
+use super::{CommandPlan, ListChoice, ListEntry};
 
 /// A partition of links is a command for each link: above this number it is not offered.
 const MAX_ONE_WAY_LINKS: usize = 16;
@@ -32,48 +33,45 @@ impl PartitionEditor {
     }
 
     pub(crate) fn entries(&self, snapshot: &Snapshot) -> Vec<ListEntry> {
-        let entry = |edit, label: &str, text| ListEntry::new(ListChoice::PartitionEdit(edit), label, text);
-        let (first, second): (Vec<NodeId>, Vec<NodeId>) =
-            nodes(snapshot).partition(|node| self.first_side.contains(node));
+        let (first, second): (Vec<_>, Vec<_>) =
+            snapshot.node_ids().partition(|node| self.first_side.contains(node));
         let [from, to] = [&first, &second].map(|side| partition_side(&snapshot.scenario, side));
-        let mut entries = vec![entry(PartitionEdit::Partition, "partition", format!("{from} | {to}"))];
-        let one_way = match (&first[..], &second[..]) {
-            ([from], [to]) => {
-                Some(format!("{} → {} only", snapshot.replica_name(*from), snapshot.replica_name(*to)))
-            }
-            _ if first.len() * second.len() > MAX_ONE_WAY_LINKS => None,
-            _ => Some(format!("nothing from {from} reaches {to}")),
-        };
-        entries.extend(one_way.map(|text| entry(PartitionEdit::PartitionOneWay, "one way", text)));
+        let both_ways = vec![PartitionShape::Groups(vec![self.first_side.clone(), second.clone()])];
+        let choice = self.partition_choice(both_ways, snapshot);
+        let mut entries = vec![ListEntry::new(choice, "partition", format!("{from} | {to}"))];
+        if first.len() * second.len() <= MAX_ONE_WAY_LINKS {
+            let name = |node: &NodeId| snapshot.replica_name(*node);
+            let text = match (&first[..], &second[..]) {
+                ([from], [to]) => format!("{} → {} only", name(from), name(to)),
+                _ => format!("nothing from {from} reaches {to}"),
+            };
+            let one_way = |&from| second.iter().map(move |&to| PartitionShape::OneWay { from, to });
+            let links = self.first_side.iter().flat_map(one_way).collect();
+            entries.push(ListEntry::new(self.partition_choice(links, snapshot), "one way", text));
+        }
         entries.extend(snapshot.view.partitions.iter().map(|partition| {
-            let age = snapshot.view.position.at.since(partition.since);
-            let text =
-                format!("partition {}, {age} old, {} died at it", partition.id.0 + 1, partition.dropped);
-            entry(PartitionEdit::HealOne(partition.id), "heal", text)
+            let (name, age) =
+                (partition_name(partition.id), snapshot.view.position.at.since(partition.since));
+            let heal = Command::Heal(HealTarget::One(partition.id));
+            let choice =
+                ListChoice::Plan(Action::Groups, CommandPlan::new(heal, format!("{name} is healed")));
+            ListEntry::new(choice, "heal", format!("{name}, {age} old, {} died at it", partition.dropped))
         }));
-        entries.extend(nodes(snapshot).map(|node| {
+        entries.extend(snapshot.node_ids().map(|node| {
             let side = if self.first_side.contains(&node) { "first side" } else { "other side" };
             let text = format!("{}: {side}", snapshot.replica_name(node));
-            entry(PartitionEdit::Move(node), &(node.index() + 1).to_string(), text)
+            ListEntry::new(ListChoice::OtherSide(node), (node.index() + 1).to_string(), text)
         }));
         entries
     }
 
-    pub(crate) fn commands(&self, edit: PartitionEdit, snapshot: &Snapshot) -> Result<Vec<Command>, Refusal> {
-        let first = &self.first_side;
-        let second: Vec<NodeId> = nodes(snapshot).filter(|node| !first.contains(node)).collect();
-        if first.is_empty() || second.is_empty() {
-            return Err(Refusal::EmptySide);
+    /// What an entry does that begins these partitions.
+    fn partition_choice(&self, shapes: Vec<PartitionShape>, snapshot: &Snapshot) -> ListChoice {
+        if self.first_side.is_empty() || self.first_side.len() == snapshot.view.replicas.len() {
+            return ListChoice::Refused(Refusal::EmptySide);
         }
-        let one_way = |&from| second.iter().map(move |&to| PartitionShape::OneWay { from, to });
-        let shapes = match edit {
-            PartitionEdit::PartitionOneWay => first.iter().flat_map(one_way).collect(),
-            _ => vec![PartitionShape::Groups(vec![first.clone(), second])],
-        };
-        Ok(shapes.into_iter().map(|shape| Command::Partition { name: None, shape }).collect())
+        let commands = shapes.into_iter().map(|shape| Command::Partition { name: None, shape }).collect();
+        let confirmation = "partitioned: messages die between the two sides".into();
+        ListChoice::Plan(Action::Groups, CommandPlan { commands, confirmation })
     }
-}
-
-fn nodes(snapshot: &Snapshot) -> impl Iterator<Item = NodeId> {
-    (0..snapshot.view.replicas.len()).map(NodeId::at)
 }

@@ -1,109 +1,61 @@
 //! The session of the selected client: which guarantees it has, by which mechanism, and how its requests find a replica.
 
 use crate::{
-    action::{ClientChange, Command, GuaranteeFallback, RoutingPolicy, SessionGuarantee, SessionMechanism},
+    action::{ClientChange, GuaranteeFallback, RoutingPolicy, SessionGuarantee, SessionMechanism},
     base::ClientId,
     check::GuaranteeTally,
     lab::Snapshot,
-    sentences::{Refusal, guarantee_abbreviation},
+    sentences::{Refusal, guarantee_abbreviation, guarantee_text},
     terminal::theme::Glyphs,
 };
 
 use super::{ListChoice, ListEntry, Selection};
 
-/// A line of the list.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum SessionSetting {
-    Guarantee(SessionGuarantee),
-    Mechanism,
-    Fallback,
-    Route,
-    Place,
-    KeyTarget,
-}
-
-impl SessionSetting {
-    fn all() -> impl Iterator<Item = Self> {
-        let others = [Self::Mechanism, Self::Fallback, Self::Route, Self::Place, Self::KeyTarget];
-        SessionGuarantee::ALL.into_iter().map(Self::Guarantee).chain(others)
-    }
-}
-
+/// Each entry goes on to the next value of its setting. Only the last changes no client, but where the keys send requests.
 pub(crate) fn session_entries(selection: &Selection, glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListEntry> {
     let Some(client) = snapshot.view.clients.get(selection.client.index()) else { return Vec::new() };
-    let policy = &client.policy;
-    let entry = |(index, setting)| {
-        let (label, text) = match setting {
-            SessionSetting::Guarantee(guarantee) => {
-                let mark = if policy.promises(guarantee) { "[x]" } else { "[ ]" };
-                let name = guarantee.name().replace('_', " ");
-                let tallies = snapshot.run.ledger().guarantee_tallies(selection.client);
-                let result =
-                    describe_tally(tallies.iter().find(|tally| tally.guarantee == guarantee), glyphs);
-                // The result first: a narrow list cuts off the end.
-                (mark, format!("{name}: {result}; {}", describe(GUARANTEES, guarantee)))
-            }
-            SessionSetting::Mechanism => {
-                ("by", format!("{}: {}", policy.mechanism.name(), describe(MECHANISMS, policy.mechanism)))
-            }
-            SessionSetting::Fallback => {
-                let fallback = policy.when_unable;
-                ("otherwise", format!("{}: {}", fallback.name(), describe(FALLBACKS, fallback)))
-            }
-            SessionSetting::Route => {
-                let name = policy.route.name().replace('_', " ");
-                let routes = if snapshot.view.settings.sql().is_some() { SQL_ROUTES } else { ROUTES };
-                ("route", format!("{name}: {}", describe(routes, policy.route)))
-            }
-            SessionSetting::Place => {
-                let (here, selected) = (snapshot.replica_name(client.node), selection.replica_name(snapshot));
-                let move_to = if client.node == selection.replica {
-                    ", the selected replica".to_owned()
-                } else {
-                    format!("; Enter moves it to {selected}, the selected replica")
-                };
-                ("place", format!("beside {here}{move_to}"))
-            }
-            SessionSetting::KeyTarget if selection.is_routed => {
-                let route = policy.effective_route().name().replace('_', " ");
-                ("w and r", format!("go where the route leads ({route})"))
-            }
-            SessionSetting::KeyTarget => {
-                ("w and r", "go to the selected replica, whatever the route is".into())
-            }
-        };
-        ListEntry::new(ListChoice::SessionSetting(index), label, text)
-    };
-    SessionSetting::all().enumerate().map(entry).collect()
-}
-
-/// Goes on to the next value of the setting in line `index`. Only the last line changes no client, but where the keys send
-/// requests.
-pub(crate) fn change_session(
-    index: usize,
-    selection: &mut Selection,
-    snapshot: &Snapshot,
-) -> Result<Option<Command>, Refusal> {
-    let client = snapshot.view.clients.get(selection.client.index());
-    let (Some(client), Some(setting)) = (client, SessionSetting::all().nth(index)) else { return Ok(None) };
-    let policy = &client.policy;
-    let mut change = ClientChange::default();
-    match setting {
-        SessionSetting::Guarantee(guarantee) => {
-            let promised = |other: &SessionGuarantee| policy.promises(*other) != (*other == guarantee);
-            change.guarantees = Some(SessionGuarantee::ALL.into_iter().filter(promised).collect());
-        }
-        SessionSetting::Mechanism => change.mechanism = Some(next(MECHANISMS, policy.mechanism)),
-        SessionSetting::Fallback => change.when_unable = Some(next(FALLBACKS, policy.when_unable)),
-        SessionSetting::Route => change.route = Some(next(ROUTES, policy.route)),
-        SessionSetting::Place if client.node == selection.replica => return Err(Refusal::AlreadyBeside),
-        SessionSetting::Place => change.node = Some(selection.replica),
-        SessionSetting::KeyTarget => {
-            selection.is_routed = !selection.is_routed;
-            return Ok(None);
-        }
+    let (policy, same) = (&client.policy, ClientChange::default);
+    let entry = |change, label, text| ListEntry::new(ListChoice::Session(change), label, text);
+    let tallies = snapshot.run.ledger().guarantee_tallies(selection.client);
+    let mut entries = Vec::new();
+    for guarantee in SessionGuarantee::ALL {
+        let mark = if policy.promises(guarantee) { "[x]" } else { "[ ]" };
+        let result = describe_tally(tallies.iter().find(|tally| tally.guarantee == guarantee), glyphs);
+        // The result first: a narrow list cuts off the end.
+        let text = format!("{}: {result}; {}", guarantee_text(guarantee), describe(GUARANTEES, guarantee));
+        let promised = |other: &SessionGuarantee| policy.promises(*other) != (*other == guarantee);
+        let guarantees = Some(SessionGuarantee::ALL.into_iter().filter(promised).collect());
+        entries.push(entry(ClientChange { guarantees, ..same() }, mark, text));
     }
-    Ok(Some(Command::SetClient { client: selection.client, change }))
+
+    let text = format!("{}: {}", policy.mechanism.name(), describe(MECHANISMS, policy.mechanism));
+    let mechanism = Some(next(MECHANISMS, policy.mechanism));
+    entries.push(entry(ClientChange { mechanism, ..same() }, "by", text));
+
+    let text = format!("{}: {}", policy.when_unable.name(), describe(FALLBACKS, policy.when_unable));
+    let when_unable = Some(next(FALLBACKS, policy.when_unable));
+    entries.push(entry(ClientChange { when_unable, ..same() }, "otherwise", text));
+
+    let routes = if snapshot.view.settings.sql().is_some() { SQL_ROUTES } else { ROUTES };
+    let text = format!("{}: {}", policy.route.name().replace('_', " "), describe(routes, policy.route));
+    entries.push(entry(ClientChange { route: Some(next(ROUTES, policy.route)), ..same() }, "route", text));
+
+    let (here, selected) = (snapshot.replica_name(client.node), selection.replica_name(snapshot));
+    entries.push(if client.node == selection.replica {
+        let text = format!("beside {here}, the selected replica");
+        ListEntry::new(ListChoice::Refused(Refusal::AlreadyBeside), "place", text)
+    } else {
+        let text = format!("beside {here}; Enter moves it to {selected}, the selected replica");
+        entry(ClientChange { node: Some(selection.replica), ..same() }, "place", text)
+    });
+
+    let target = if selection.is_routed {
+        format!("go where the route leads ({})", policy.effective_route().name().replace('_', " "))
+    } else {
+        "go to the selected replica, whatever the route is".into()
+    };
+    entries.push(ListEntry::new(ListChoice::ToggleRouting, "w and r", target));
+    entries
 }
 
 /// Values in the order in which Enter goes through them, with what they mean.

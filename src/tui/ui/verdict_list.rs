@@ -3,6 +3,7 @@
 use crate::{
     check::{PropertyVerdict, Verdict},
     lab::Snapshot,
+    sentences::Refusal,
     terminal::paint::{Glyphs, join},
 };
 
@@ -45,6 +46,7 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
     if !evidence.is_empty() {
         text = format!("{text} | {}", join(evidence.iter().map(|it| &it.text), "; "));
     }
-    let choice = place.map_or(ListChoice::Verdict, |(at, node)| ListChoice::Moment(at, node));
+    let nowhere = ListChoice::Refused(Refusal::NothingBroken);
+    let choice = place.map_or(nowhere, |(at, node)| ListChoice::Moment(at, node));
     ListEntry::new(choice, format!("{mark} {word}"), text)
 }
