@@ -37,7 +37,6 @@ mod question_panel;
 mod selection;
 mod session_editor;
 mod status_area;
-mod stop_condition;
 mod stop_list;
 mod timeline_mark;
 mod value_shapes;
@@ -81,8 +80,7 @@ pub(super) use question_panel::{
 pub(super) use selection::Selection;
 pub(super) use session_editor::{badges, session_entries};
 pub(super) use status_area::{StatusArea, StatusLine};
-pub(super) use stop_condition::StopCondition;
-pub(super) use stop_list::{anomaly_stop_entries, stop_entries, track_entries};
+pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request, track_entries};
 pub(super) use timeline_mark::TimelineMark;
 pub(super) use value_shapes::preset_values;
 pub(super) use verdict_list::verdict_entries;

@@ -1,20 +1,12 @@
-//! The lanes under the timeline: a condition, and the curve of an anomaly with its turning point.
+//! The lanes under the timeline: the curve of an anomaly with its turning point.
 
 use crate::{
     lab::{LaboratoryRequest, Snapshot},
     sentences::{LuckFinding, Refusal},
-    tui::ui::{ActionResult, Effect, PromptKind, SidePanel, StopCondition, Ui},
+    tui::ui::{ActionResult, Effect, SidePanel, Ui},
 };
 
 impl Ui {
-    pub(super) fn track(&mut self, condition: StopCondition, snapshot: &Snapshot) -> Vec<Effect> {
-        if condition == StopCondition::ValueHeld {
-            return self
-                .open_prompt(PromptKind::Track, format!("{} holds ", self.selection.replica_name(snapshot)));
-        }
-        vec![Effect::Request(LaboratoryRequest::Track(condition.tracked()))]
-    }
-
     /// The curve takes the room of the explanation.
     pub(super) fn toggle_luck_curve(&mut self) -> Vec<Effect> {
         if self.side_panel == SidePanel::Explanation {

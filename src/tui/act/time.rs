@@ -9,8 +9,8 @@ use crate::{
         coach,
         registry::{self, Action, KeymapLayer},
         ui::{
-            ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, PromptKind, StopCondition,
-            TimelineMark, Ui, branch_entries, stop_entries, with_heading,
+            ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, TimelineMark, Ui, branch_entries,
+            stop_entries, with_heading,
         },
         views::branch_candidates,
     },
@@ -52,13 +52,6 @@ impl Ui {
     fn set_speed(&mut self, speed: Speed) -> LaboratoryRequest {
         self.status.show(format!("speed {speed}"));
         LaboratoryRequest::SetSpeed(speed)
-    }
-
-    pub(crate) fn run_until(&mut self, condition: StopCondition, snapshot: &Snapshot) -> Vec<Effect> {
-        if let Some(request) = condition.request() {
-            return vec![Effect::Request(request)];
-        }
-        self.open_prompt(PromptKind::Until, format!("{} holds ", self.selection.replica_name(snapshot)))
     }
 
     /// The forward key of a presenter's remote does what a teacher would press next: it reveals an answer, goes on with the script,

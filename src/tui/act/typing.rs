@@ -12,7 +12,7 @@ use crate::{
         registry::Action,
         ui::{
             ActionResult, ClusterLayout, Effect, FilterList, ListChoice, ListKind, Overlay, Prompt,
-            PromptKind, Toggle, Ui, parse_condition, request_from_key,
+            PromptKind, Toggle, Ui, parse_condition, request_from_key, stop_request,
         },
     },
 };
@@ -178,8 +178,12 @@ impl Ui {
                 request(LaboratoryRequest::SeekAnomaly(at))
             }
             ListChoice::HistoryKey(key) => self.go_to_key(key),
-            ListChoice::Until(condition) if kind == ListKind::Track => self.track(condition, snapshot),
-            ListChoice::Until(condition) => self.run_until(condition, snapshot),
+            ListChoice::Until(it) if kind == ListKind::Track => request(LaboratoryRequest::Track(it)),
+            ListChoice::Until(condition) => request(stop_request(condition)),
+            ListChoice::UntilTyped => {
+                let prompt = if kind == ListKind::Track { PromptKind::Track } else { PromptKind::Until };
+                self.open_prompt(prompt, format!("{} holds ", self.selection.replica_name(snapshot)))
+            }
             ListChoice::Message(id) => self.open_message_faults(id, snapshot)?,
             ListChoice::Plan(action, plan) => self.execute(action, plan, snapshot),
             ListChoice::Promotion(method) => self.promote_by(method, snapshot),

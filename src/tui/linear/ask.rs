@@ -24,8 +24,8 @@ use crate::{
         registry::Action,
         save,
         ui::{
-            Effect, FilterList, ListChoice, ListEntry, Overlay, SidePanel, StopCondition, parse_condition,
-            stop_entries,
+            Effect, FilterList, ListChoice, ListEntry, Overlay, SidePanel, parse_condition, stop_entries,
+            stop_request,
         },
     },
 };
@@ -230,14 +230,12 @@ impl Repl {
         }
         let mut entries = stop_entries(&self.ui.selection, snapshot);
         // There is no clock to stop, and the line itself says what a replica must hold.
-        let unavailable = [StopCondition::Never, StopCondition::ValueHeld].map(ListChoice::Until);
-        entries.retain(|entry| !unavailable.contains(&entry.choice));
+        entries.retain(|entry| matches!(entry.choice, ListChoice::Until(Some(_))));
         let list = FilterList::new(entries);
         if let Some(index) = find_entry(&list, condition, "run until", say)
-            && let ListChoice::Until(condition) = list.entries[index].choice
+            && let ListChoice::Until(condition) = &list.entries[index].choice
         {
-            let effects = self.ui.run_until(condition, snapshot);
-            self.run_effects(effects, say);
+            self.handle_request(stop_request(condition.clone()), say);
         }
     }
 

@@ -3,6 +3,7 @@
 use crate::{
     action::{AdminOrder, ClientChange, PromotionMethod},
     base::{MessageId, NodeId, RunPosition},
+    lab::TrackedCondition,
     scenario::terms::GlossaryTerm,
     sentences::Refusal,
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
@@ -13,7 +14,7 @@ use crate::{
     },
 };
 
-use super::{ClusterLayout, CommandPlan, Motion, StopCondition, Toggle};
+use super::{ClusterLayout, CommandPlan, Motion, Toggle};
 
 #[derive(Debug, Clone)]
 pub(crate) struct ListEntry {
@@ -41,7 +42,10 @@ pub(crate) enum ListChoice {
     Name(String),
     /// A moment to go to, and the replica to select there.
     Moment(RunPosition, NodeId),
-    Until(StopCondition),
+    /// What the clock runs until, or what the lane under the timeline shows. `None` ends that.
+    Until(Option<TrackedCondition>),
+    /// The same for a value of a replica, which the user types next.
+    UntilTyped,
     /// The number of a marked moment.
     Mark(u8),
     /// A lesson, and the next step of its script when the user left it.
