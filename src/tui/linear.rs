@@ -23,7 +23,7 @@ use crate::{
 
 use super::{
     registry::{self, Action},
-    ui::{Overlay, SidePanel},
+    ui::{Overlay, PromptKind, SidePanel},
 };
 pub use state::Repl;
 pub(super) use state::print_status;
@@ -97,7 +97,7 @@ impl Repl {
                 self.run_action(Action::Explain, "", &snapshot, say);
             }
             ReplCommand::Act(Action::Track, words) if words.contains("holds") || words.contains("lacks") => {
-                self.track_value(words, &snapshot, say);
+                self.accept(PromptKind::Track, words, &snapshot, say);
             }
             ReplCommand::Act(action, arguments) => self.run_action(action, arguments, &snapshot, say),
             ReplCommand::Unknown(help) => say(&help),

@@ -73,7 +73,7 @@ pub use options::{ClusterLayout, Motion, Toggle, UiOptions};
 pub(super) use overlay::{ListKind, Overlay};
 pub(super) use partition_editor::PartitionEditor;
 pub(super) use prompt::{Prompt, PromptKind};
-pub(super) use prompt_parser::{find_replica, parse_condition};
+pub(super) use prompt_parser::find_replica;
 pub(super) use question_panel::{
     ChoiceKind, QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
 };

@@ -5,14 +5,14 @@ use std::mem;
 use crate::{
     action::Command,
     base::{KeyId, NodeId},
-    lab::{LaboratoryRequest, Snapshot, TrackedCondition},
+    lab::{LaboratoryRequest, Snapshot},
     sentences::Refusal,
     terminal::{guard::MouseCapture, theme::Theme},
     tui::{
         registry::Action,
         ui::{
-            ActionResult, ClusterLayout, Effect, FilterList, ListChoice, ListKind, Overlay, Prompt,
-            PromptKind, Toggle, Ui, parse_condition, request_from_key, stop_request,
+            ActionResult, ClusterLayout, Effect, FilterList, ListChoice, ListKind, Overlay, PromptKind,
+            Toggle, Ui, request_from_key, stop_request,
         },
     },
 };
@@ -117,7 +117,7 @@ impl Ui {
     /// Closes the prompt or list and does what it was for. After a refusal it is open again.
     pub(super) fn accept(&mut self, snapshot: &Snapshot) -> ActionResult {
         match mem::take(&mut self.overlay) {
-            Overlay::Prompt(prompt) => self.accept_prompt(&prompt, snapshot).map_err(|why| {
+            Overlay::Prompt(prompt) => prompt.effects(&self.selection, snapshot).map_err(|why| {
                 self.overlay = Overlay::Prompt(prompt);
                 why.into()
             }),
@@ -127,26 +127,6 @@ impl Ui {
                 Err(Refusal::NothingTyped)
             }
         }
-    }
-
-    fn accept_prompt(&self, prompt: &Prompt, snapshot: &Snapshot) -> Result<Vec<Effect>, String> {
-        let action = match prompt.kind {
-            PromptKind::Filter => return Ok(Vec::new()),
-            PromptKind::Until => {
-                let condition = parse_condition(&prompt.text, snapshot)?;
-                return Ok(vec![Effect::Request(LaboratoryRequest::RunUntil(condition, snapshot.focus))]);
-            }
-            PromptKind::Track => {
-                let condition = TrackedCondition::State(parse_condition(&prompt.text, snapshot)?);
-                return Ok(vec![Effect::Request(LaboratoryRequest::Track(Some(condition)))]);
-            }
-            PromptKind::Write => Action::WriteTyped,
-            PromptKind::Read => Action::ReadTyped,
-            PromptKind::Clock => Action::SkewClock,
-            PromptKind::Links => Action::LinkFaults,
-            PromptKind::Knob(_) => Action::Knobs,
-        };
-        Ok(request_from_key(action, prompt.parse(&self.selection, snapshot)?))
     }
 
     fn choose(&mut self, kind: ListKind, list: FilterList, snapshot: &Snapshot) -> ActionResult {

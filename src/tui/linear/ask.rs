@@ -15,7 +15,7 @@ use crate::{
     check::Verdict,
     lab::{
         CommandSource, Laboratory, LaboratoryRequest, LaneValue, LessonPrompt, RequestResult, Snapshot,
-        TimePrecision, TrackedCondition,
+        TimePrecision,
     },
     latencies::find_preset,
     sentences::LUCK_OFFER,
@@ -24,7 +24,7 @@ use crate::{
         registry::Action,
         save,
         ui::{
-            Effect, FilterList, ListChoice, ListEntry, Overlay, SidePanel, parse_condition, stop_entries,
+            Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, SidePanel, stop_entries,
             stop_request,
         },
     },
@@ -133,10 +133,10 @@ impl Repl {
         }
     }
 
-    /// `track lon holds green`.
-    pub(super) fn track_value(&mut self, condition: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
-        match parse_condition(condition, snapshot) {
-            Ok(it) => self.handle_request(LaboratoryRequest::Track(Some(TrackedCondition::State(it))), say),
+    /// Does what a prompt of the screen does with this text.
+    pub(super) fn accept(&mut self, kind: PromptKind, text: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
+        match Prompt::new(kind, text.into()).effects(&self.ui.selection, snapshot) {
+            Ok(effects) => self.run_effects(effects, say),
             Err(why) => say(&why),
         }
     }
@@ -223,10 +223,7 @@ impl Repl {
 
     pub(super) fn run_until(&mut self, condition: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
         if [" holds ", " lacks "].iter().any(|verb| condition.contains(verb)) {
-            return match parse_condition(condition, snapshot) {
-                Ok(it) => self.handle_request(LaboratoryRequest::RunUntil(it, snapshot.focus), say),
-                Err(why) => say(&why),
-            };
+            return self.accept(PromptKind::Until, condition, snapshot, say);
         }
         let mut entries = stop_entries(&self.ui.selection, snapshot);
         // There is no clock to stop, and the line itself says what a replica must hold.

@@ -14,33 +14,44 @@ use crate::{
     action::{Command, Condition, KeyOperation, OperationKind, ReplicaCondition},
     base::{ClientId, KeyId, NodeId},
     data::Value,
-    lab::Snapshot,
+    lab::{LaboratoryRequest, Snapshot, TrackedCondition},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
     scenario::units,
-    tui::knobs::{parse_duration, parse_level, parse_probability},
+    tui::{
+        knobs::{parse_duration, parse_level, parse_probability},
+        registry::Action,
+    },
 };
 
-use super::{Prompt, PromptKind, Selection};
+use super::{Effect, Prompt, PromptKind, Selection, request_from_key};
 
 impl Prompt {
     /// # Errors
     ///
     /// A sentence about the mistake, with an example.
-    pub(crate) fn parse(&self, selection: &Selection, snapshot: &Snapshot) -> Result<Vec<Command>, String> {
-        match self.kind {
-            PromptKind::Write | PromptKind::Read => self.parse_operation(selection, snapshot),
+    pub(crate) fn effects(&self, selection: &Selection, snapshot: &Snapshot) -> Result<Vec<Effect>, String> {
+        let request = |request| Ok(vec![Effect::Request(request)]);
+        let condition = || parse_condition(&self.text, snapshot);
+        let (action, commands) = match self.kind {
+            PromptKind::Filter => return Ok(Vec::new()),
+            PromptKind::Until => return request(LaboratoryRequest::RunUntil(condition()?, snapshot.focus)),
+            PromptKind::Track => {
+                return request(LaboratoryRequest::Track(Some(TrackedCondition::State(condition()?))));
+            }
+            PromptKind::Write => (Action::WriteTyped, self.parse_operation(selection, snapshot)?),
+            PromptKind::Read => (Action::ReadTyped, self.parse_operation(selection, snapshot)?),
             PromptKind::Clock => {
                 let offset = units::parse_signed_duration(self.text.trim())
                     .map_err(|error| format!("{error}; for example +2s or -300ms"))?;
-                Ok(vec![Command::Skew { node: selection.replica, offset }])
+                (Action::SkewClock, vec![Command::Skew { node: selection.replica, offset }])
             }
-            PromptKind::Links => parse_link_changes(&self.text, snapshot),
-            PromptKind::Filter | PromptKind::Until | PromptKind::Track => Ok(Vec::new()),
+            PromptKind::Links => (Action::LinkFaults, parse_link_changes(&self.text, snapshot)?),
             PromptKind::Knob(knob) => {
                 let parser = knob.parser().ok_or("that knob is turned, not typed")?;
-                Ok(vec![(parser.parse)(self.text.trim(), snapshot)?])
+                (Action::Knobs, vec![(parser.parse)(self.text.trim(), snapshot)?])
             }
-        }
+        };
+        Ok(request_from_key(action, commands))
     }
 
     fn parse_operation(&self, selection: &Selection, snapshot: &Snapshot) -> Result<Vec<Command>, String> {
@@ -93,7 +104,7 @@ fn split_arguments(text: &str, kind: PromptKind) -> (String, Vec<(&str, &str)>) 
 }
 
 /// `lon holds green`, `2 lacks blue key=cart`.
-pub(crate) fn parse_condition(text: &str, snapshot: &Snapshot) -> Result<Condition, String> {
+fn parse_condition(text: &str, snapshot: &Snapshot) -> Result<Condition, String> {
     const EXAMPLE: &str = "for example: lon holds green";
     let (rest, pairs) = split_arguments(text, PromptKind::Until);
     let mut key = snapshot.focus;
