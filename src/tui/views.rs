@@ -21,7 +21,7 @@ mod table;
 mod versions;
 
 pub(super) use cluster::cluster_with_partitions;
-pub(super) use compare::{ComparisonCandidate, branch_candidates};
+pub(super) use compare::branch_candidates;
 pub(super) use definition::{Dock, ViewDefinition};
 pub(super) use space_time::LaneLayout;
 pub(super) use states::ViewStates;

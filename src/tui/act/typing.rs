@@ -171,7 +171,7 @@ impl Ui {
                 request_from_key(Action::RepairNow, vec![Command::Admin(self.selection.replica, order)])
             }
             ListChoice::OtherSide(node) => self.move_to_other_side(node, snapshot),
-            ListChoice::Candidate(chosen) => self.compare_with(&chosen),
+            ListChoice::Compare(other, knob) => self.compare_with(other, knob),
             ListChoice::Copy(what, text) => vec![Effect::Copy { what: what.into(), text }],
             ListChoice::Name(name) => vec![Effect::OpenPreset(name)],
             ListChoice::ResumeLesson(lesson, step) => {

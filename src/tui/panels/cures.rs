@@ -3,17 +3,14 @@
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::{
-    lab::Snapshot,
+    lab::{CompareWith, Snapshot},
     scenario::units::group_digits,
     statistics::{CureRanking, FigureTable, RankedCure, own_settings},
     terminal::{
         paint::{ColourRole, Line, Painter, Position, Rect, RemainingArea, Span, cells, centred, wrap},
         shell::set_options,
     },
-    tui::{
-        ui::{FilterList, ListChoice, ListEntry},
-        views::ComparisonCandidate,
-    },
+    tui::ui::{FilterList, ListChoice, ListEntry},
 };
 
 /// Names are cut down to this width before the figures lose detail, and to half of it before columns are cut off.
@@ -80,7 +77,7 @@ pub(super) fn draw_cures(
 }
 
 fn is_entry_of(entry: &ListEntry, cure: &RankedCure) -> bool {
-    matches!(&entry.choice, ListChoice::Candidate(ComparisonCandidate::Change(change)) if *change == cure.change)
+    matches!(&entry.choice, ListChoice::Compare(CompareWith::Change(change), _) if *change == cure.change)
 }
 
 /// Draws below the first row of `area`.

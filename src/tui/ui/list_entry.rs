@@ -3,14 +3,15 @@
 use crate::{
     action::{AdminOrder, ClientChange, PromotionMethod},
     base::{MessageId, NodeId, RunPosition},
-    lab::TrackedCondition,
+    lab::{CompareWith, TrackedCondition},
     scenario::terms::GlossaryTerm,
     sentences::Refusal,
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
         find::{MatchRank, PRESETS, match_rank},
+        knobs::Knob,
         registry::{self, Action},
-        views::{ComparisonCandidate, View},
+        views::View,
     },
 };
 
@@ -64,7 +65,8 @@ pub(crate) enum ListChoice {
     Remote(Toggle),
     Mouse(MouseCapture),
     Cast(AsciicastVersion),
-    Candidate(ComparisonCandidate),
+    /// A run to compare with, and the knob in which it differs, if it is a knob.
+    Compare(CompareWith, Option<Knob>),
     /// What is copied, and its text.
     Copy(&'static str, String),
     /// A term of the glossary: choosing it does nothing.

@@ -34,7 +34,7 @@ use super::{
     definition::{Dock, ViewDefinition},
     metrics::{percent, quantile, sorted},
 };
-pub(crate) use state::{CompareViewState, ComparisonCandidate};
+pub(crate) use state::CompareViewState;
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
     dock: Dock::FullScreen,
@@ -254,28 +254,15 @@ impl Ui {
     }
 
     /// Starts the comparison and opens its view.
-    pub(crate) fn compare_with(&mut self, chosen: &ComparisonCandidate) -> Vec<Effect> {
-        let with = match chosen {
-            ComparisonCandidate::Branch(index) => CompareWith::Branch(*index),
-            ComparisonCandidate::Change(change) => CompareWith::Change(change.clone()),
-            ComparisonCandidate::Setting(knob, command) => {
-                self.views.compare = Some(*knob);
-                let Command::Set(setting) = command else { return Vec::new() };
-                CompareWith::Setting(setting.clone())
-            }
-        };
-        self.view = View::Compare;
-        vec![Effect::Request(LaboratoryRequest::Comparison(Some(with)))]
+    pub(crate) fn compare_with(&mut self, other: CompareWith, knob: Option<Knob>) -> Vec<Effect> {
+        (self.view, self.views.compare) = (View::Compare, knob.or(self.views.compare));
+        vec![Effect::Request(LaboratoryRequest::Comparison(Some(other)))]
     }
-}
-
-fn candidate(candidate: ComparisonCandidate, label: &str, text: String) -> ListEntry {
-    ListEntry::new(ListChoice::Candidate(candidate), label, text)
 }
 
 fn change_entry(change: PresetChange) -> ListEntry {
     let text = change.description.clone();
-    candidate(ComparisonCandidate::Change(change), "with", text)
+    ListEntry::new(ListChoice::Compare(CompareWith::Change(change), None), "with", text)
 }
 
 /// Until their prices are known: the changes that prevent the anomaly of this run.
@@ -296,7 +283,7 @@ pub(crate) fn branch_candidates(snapshot: &Snapshot) -> impl Iterator<Item = Lis
     let entries = branch_entries(snapshot).into_iter().enumerate();
     entries.map(|(index, entry)| {
         let text = format!("branch {}: {}", entry.label, entry.text);
-        candidate(ComparisonCandidate::Branch(index), "beside", text)
+        ListEntry::new(ListChoice::Compare(CompareWith::Branch(index), None), "beside", text)
     })
 }
 
@@ -334,8 +321,8 @@ fn knob_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
             let Command::Set(setting) = command else { return None };
             let value = partial_value(knob, setting, snapshot);
             let value = value.unwrap_or_else(|| setting_text(setting, &snapshot.scenario));
-            let setting = ComparisonCandidate::Setting(knob, command.clone());
-            Some(candidate(setting, knob.name().trim_start(), format!("{value}, not {}", state.value)))
+            let choice = ListChoice::Compare(CompareWith::Setting(setting.clone()), Some(knob));
+            Some(ListEntry::new(choice, knob.name().trim_start(), format!("{value}, not {}", state.value)))
         };
         state.alternatives().iter().filter_map(entry).collect::<Vec<_>>()
     })
