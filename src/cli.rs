@@ -227,7 +227,7 @@ fn man() -> u8 {
         print(&format!(".TP\n\\fB{}\\fR: {words}\n{doc}\n", setting.key));
     }
     print(".SH KEYS\n");
-    for entry in crate::tui::registry::TABLE {
+    for entry in &*crate::tui::registry::TABLE {
         let keys = crate::tui::registry::keys_of(entry.action).replace('\\', "\\\\").replace('-', "\\-");
         print(&format!(".TP\n\\fB{keys}\\fR\n{}\n", entry.doc));
     }

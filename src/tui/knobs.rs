@@ -24,8 +24,8 @@ pub(super) use requests::parse_level;
 /// `Knob "name" state, parser;`
 macro_rules! knobs {
     ($($knob:ident $name:literal $state:expr, $typed:expr;)*) => {
-        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-        pub(crate) enum Knob { $($knob),* }
+        #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+        pub(crate) enum Knob { #[default] $($knob),* }
 
         impl Knob {
             /// All of them, as they stand on the screen.

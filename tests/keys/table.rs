@@ -147,7 +147,7 @@ fn spelled_out(chord: KeyChord) -> Vec<String> {
 #[test]
 fn every_chord_of_the_registry_has_a_row() {
     let mut bound = BTreeSet::new();
-    for entry in TABLE {
+    for entry in &*TABLE {
         for (layers, chords) in entry.keys {
             let chords: Vec<String> = chords.iter().flat_map(|chord| spelled_out(*chord)).collect();
             for layer in *layers {

@@ -126,7 +126,7 @@ impl Ui {
     }
 
     pub(super) fn toggle_big(&mut self) -> Vec<Effect> {
-        self.options.big = self.options.big.toggled();
+        self.options.big = self.options.big.next();
         let key = registry::key_in(self.layer(), Action::Big);
         let back = key.map_or_else(String::new, |key| format!(" ({key} again: as it was)"));
         self.done(match self.options.big {

@@ -138,7 +138,7 @@ fn every_action_does_something_or_says_why_not() {
 
 #[test]
 fn every_key_of_the_laboratory_is_understood() {
-    for entry in TABLE {
+    for entry in &*TABLE {
         let chords = entry.keys.iter().filter(|(layers, _)| layers.contains(&KeymapLayer::Main));
         for chord in chords.flat_map(|(_, chords)| *chords) {
             let key =

@@ -1,6 +1,8 @@
 //! Every action once: name, group, keys, hint and sentence. Help lists the actions of a group in this order, and the line of
 //! hints has room for the first ones.
 
+use std::sync::LazyLock;
+
 use crate::{
     system::events::KeyCode::{
         BackTab, Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right, Tab, Up,
@@ -279,20 +281,10 @@ actions! {
 }
 
 /// Every action, then the views that have a key.
-pub static TABLE: &[ActionEntry] = &all_entries();
+pub static TABLE: LazyLock<Vec<ActionEntry>> =
+    LazyLock::new(|| ACTIONS.iter().copied().chain(View::KEYS.iter().copied().map(view_entry)).collect());
 
-const fn all_entries() -> [ActionEntry; ACTIONS.len() + View::KEYS.len()] {
-    let mut all = [ACTIONS[0]; ACTIONS.len() + View::KEYS.len()];
-    let mut index = 0;
-    while index < all.len() {
-        let after = index.checked_sub(ACTIONS.len());
-        all[index] = if let Some(key) = after { view_entry(View::KEYS[key]) } else { ACTIONS[index] };
-        index += 1;
-    }
-    all
-}
-
-const fn view_entry((view, name, doc, keys): crate::tui::views::ViewKeyBinding) -> ActionEntry {
+fn view_entry((view, name, doc, keys): crate::tui::views::ViewKeyBinding) -> ActionEntry {
     ActionEntry {
         action: Action::Show(view),
         name,

@@ -30,7 +30,7 @@ fn spelled_out(chord: KeyChord) -> Vec<String> {
 #[test]
 fn no_key_means_two_actions_in_one_layer() {
     let mut bound: BTreeMap<(KeymapLayer, String), &str> = BTreeMap::new();
-    for entry in TABLE {
+    for entry in &*TABLE {
         for layer in KeymapLayer::ALL {
             let here = entry.keys.iter().filter(|(layers, _)| layers.contains(&layer));
             for key in here.flat_map(|(_, chords)| *chords).flat_map(|chord| spelled_out(*chord)) {
@@ -58,7 +58,7 @@ fn an_action_still_goes_by_the_name_it_once_had() {
 
 #[test]
 fn every_entry_can_be_named_shown_and_pressed() {
-    for entry in TABLE {
+    for entry in &*TABLE {
         let kebab = entry.name.chars().all(|letter| letter.is_ascii_lowercase() || letter == '-');
         assert!(kebab, "{}", entry.name);
         assert!(entry.doc.ends_with('.') && !entry.doc.contains('|'), "{}", entry.doc);

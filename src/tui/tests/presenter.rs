@@ -126,7 +126,7 @@ fn no_hint_names_a_key_that_the_remote_has_taken() {
     assert_eq!(registry::key_in(KeymapLayer::Remote, Action::Big), None);
     assert_eq!(registry::key_in(KeymapLayer::Remote, Action::Write).as_deref(), Some("w"));
     for layer in KeymapLayer::ALL {
-        for entry in registry::TABLE {
+        for entry in &*registry::TABLE {
             let Some(key) = registry::key_in(layer, entry.action) else { continue };
             let event = super::stage::key_event(layer, entry.action);
             if registry::lookup(layer, event).is_none_or(|action| !action.is_kind_of(entry.action)) {

@@ -99,7 +99,7 @@ pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
     entries.extend(Motion::ALL.map(|motion| {
         named(ListChoice::Motion(motion), "motion", &format!("{}: {}", motion.name(), motion.doc()))
     }));
-    let remote = options.remote.toggled();
+    let remote = options.remote.next();
     let text =
         format!("presenter's remote: {} (PageDown forward, PageUp back, . and b pause)", remote.name());
     entries.push(ListEntry::new(ListChoice::Remote(remote), "remote", text));

@@ -27,21 +27,12 @@ pub struct UiOptions {
     pub page: String,
 }
 
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, clap::ValueEnum)]
-pub enum Toggle {
-    On,
-    #[default]
-    Off,
-}
-
-impl Toggle {
-    #[must_use]
-    pub(crate) fn toggled(self) -> Self {
-        if self == Self::On { Self::Off } else { Self::On }
-    }
-
-    pub(crate) fn name(self) -> &'static str {
-        if self == Self::On { "on" } else { "off" }
+choices! {
+    #[derive(Default, clap::ValueEnum)]
+    pub enum Toggle {
+        On "on",
+        #[default]
+        Off "off",
     }
 }
 

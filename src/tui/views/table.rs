@@ -45,13 +45,8 @@ macro_rules! names {
     ($(#[doc = $doc:literal] $view:ident $module:ident $name:literal $(keeps $state:ident)? $(key $key:literal)?,)*) => {
         choices! {
             /// In the order of `Tab`. A narrow terminal shows only the current view. Its own keys act on every terminal.
-            pub enum View { $(#[doc = $doc] $view $name,)* }
-        }
-
-        impl Default for View {
-            fn default() -> Self {
-                Self::ALL[0]
-            }
+            #[derive(Default)]
+            pub enum View { #[default] $(#[doc = $doc] $view $name,)* }
         }
 
         impl View {

@@ -2,13 +2,7 @@
 
 use crate::tui::knobs::Knob;
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct KnobsViewState {
     pub(crate) selected: Knob,
-}
-
-impl Default for KnobsViewState {
-    fn default() -> Self {
-        Self { selected: Knob::ALL[0] }
-    }
 }
