@@ -3,8 +3,8 @@
 //! presses the first key. Without an answer the theme stays dark.
 
 use crate::terminal::{
-    input::{Background, InputEvent, InputStream},
-    theme::{Theme, ThemeKind},
+    input::{InputEvent, InputStream},
+    theme::Theme,
 };
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,10 +35,9 @@ impl BackgroundQuery {
     /// The theme after an input event. The terminal's answer counts unless the user has pressed a key before.
     pub(crate) fn theme_after(&mut self, event: &InputEvent, theme: Theme) -> Theme {
         match event {
-            InputEvent::Background(background) if *self == Self::Asked => {
+            InputEvent::Background(kind) if *self == Self::Asked => {
                 *self = Self::Known;
-                let light = *background == Background::Light;
-                return Theme::new(if light { ThemeKind::Light } else { ThemeKind::Dark }, theme.depth());
+                return Theme::new(*kind, theme.depth);
             }
             InputEvent::Key(_) | InputEvent::Mouse(_) | InputEvent::Paste(_) => *self = Self::Known,
             _ => {}
@@ -56,7 +55,7 @@ mod tests {
     #[test]
     fn an_answer_counts_until_somebody_touches_a_key() {
         let dark = Theme::new(ThemeKind::Dark, ColourDepth::Indexed);
-        let light = InputEvent::Background(Background::Light);
+        let light = InputEvent::Background(ThemeKind::Light);
         let mut backdrop = BackgroundQuery::Asked;
         assert_eq!(backdrop.theme_after(&light, dark).kind(), ThemeKind::Light);
         let mut backdrop = BackgroundQuery::Asked;

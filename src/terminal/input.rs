@@ -16,4 +16,4 @@ mod sequence;
 
 pub use read::{InputStream, size};
 pub(crate) use read::{now, sleep_until};
-pub use sequence::{Background, InputEvent};
+pub use sequence::InputEvent;

@@ -274,20 +274,16 @@ pub(crate) fn join(parts: impl IntoIterator<Item = impl ToString>, separator: &s
 
 /// Splits text at blanks into lines of at most `width` columns. A longer word is not split.
 pub(crate) fn wrap(text: &str, width: u16) -> Vec<String> {
-    let width = usize::from(width.max(1));
     let mut lines: Vec<String> = Vec::new();
-    let mut line = String::new();
     for word in text.split_whitespace() {
-        if !line.is_empty() && line.width() + 1 + word.width() > width {
-            lines.push(std::mem::take(&mut line));
+        match lines.last_mut() {
+            Some(line) if line.width() + 1 + word.width() <= usize::from(width.max(1)) => {
+                line.extend([" ", word])
+            }
+            _ => lines.push(word.to_owned()),
         }
-        if !line.is_empty() {
-            line.push(' ');
-        }
-        line.push_str(word);
     }
-    lines.push(line);
-    lines
+    if lines.is_empty() { vec![String::new()] } else { lines }
 }
 
 /// Shortens text to `width` columns: a JSON object to its values first, then with an ellipsis at the end.

@@ -28,7 +28,7 @@ pub(super) fn screenshot(size: Size, ui: &mut Ui, snapshot: &Snapshot) -> Result
     let said = snapshot.script.said.as_ref().and_then(coach::prompt_text);
     let rows = said.map_or(0, |text| sentence_rows(&text, size.width));
     let buffer = render_for_export(ui, &snapshot.clone().without_future(), size, rows);
-    let picture = svg::svg(&buffer, ui.theme.kind(), &title);
+    let picture = svg::svg(&buffer, ui.theme.kind, &title);
     let stem = format!("laggard-{}-{at}", file_stem(&snapshot.scenario.title));
     let (name, _) = write_new(&stem, "svg", picture.as_bytes())?;
     Ok(format!("saved {name}"))

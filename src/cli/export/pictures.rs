@@ -104,13 +104,13 @@ fn still_svg(export: &PictureExport) -> String {
     let rows = prompt.map_or(0, |prompt| options.prompt_rows(prompt));
     let buffer = render_picture(&run, *focus, *options, (prompt, rows));
     let title = format!("laggard: {}, {} at {}", export.title(), options.view.name(), here.at);
-    svg(&buffer, options.theme.kind(), &title)
+    svg(&buffer, options.theme.kind, &title)
 }
 
 /// The run in motion. Viewers that show no motion see the last moment at which replicas disagreed.
 fn animated_svg(export: &PictureExport, frame_interval: SimDuration) -> String {
     let options = export.options;
-    let mut moving = AnimatedSvg::new(options.theme.kind(), (options.size.width, options.size.height));
+    let mut moving = AnimatedSvg::new(options.theme.kind, (options.size.width, options.size.height));
     let length = export.animation(frame_interval).play(|frame| {
         moving.add(frame.at, &frame.picture);
         if !frame.converged {

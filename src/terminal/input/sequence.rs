@@ -14,8 +14,11 @@ use std::str;
 use ratatui::layout::Size;
 
 use crate::{
-    system::TerminationSignal,
-    system::events::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind},
+    system::{
+        TerminationSignal,
+        events::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind},
+    },
+    terminal::theme::ThemeKind,
 };
 
 use ParseStatus::{Complete, Incomplete, Invalid};
@@ -219,7 +222,7 @@ pub(super) fn parse_osc(rest: &[u8]) -> ParseStatus {
 }
 
 /// `rgb:RRRR/GGGG/BBBB` with one to four digits each, perhaps `rgba:` with a fourth; or `#RRGGBB`.
-fn parse_background(text: &str) -> Option<Background> {
+fn parse_background(text: &str) -> Option<ThemeKind> {
     let channels: Vec<&str> = match text.split_once(':') {
         Some(("rgb" | "rgba", channels)) => channels.split('/').collect(),
         Some(_) => return None,
@@ -235,7 +238,7 @@ fn parse_background(text: &str) -> Option<Background> {
     };
     // The luma of Rec. 709.
     let brightness = (2_126 * share(red)? + 7_152 * share(green)? + 722 * share(blue)?) / 10_000;
-    Some(if brightness > 500 { Background::Light } else { Background::Dark })
+    Some(if brightness > 500 { ThemeKind::Light } else { ThemeKind::Dark })
 }
 
 /// An event for the event loop.
@@ -249,14 +252,8 @@ pub enum InputEvent {
     Resize(Size),
     /// The program continues after a suspension. The screen's contents are lost, and its size may be new.
     Resumed(Size),
-    /// The terminal's answer to our question.
-    Background(Background),
+    /// The terminal's answer to our question: the theme that suits its background, dark or light.
+    Background(ThemeKind),
     /// Finish now, with the exit status of this signal. After a second the program is killed.
     End(TerminationSignal),
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Background {
-    Dark,
-    Light,
 }

@@ -278,20 +278,8 @@ fn hex(Rgb(red, green, blue): Rgb) -> String {
 
 /// Escapes text for XML. Control characters, which XML 1.0 forbids, become blanks.
 pub fn escape_xml(text: &str) -> String {
-    let mut safe = String::with_capacity(text.len());
-    for character in text.chars() {
-        match character {
-            '&' => safe.push_str("&amp;"),
-            '<' => safe.push_str("&lt;"),
-            '>' => safe.push_str("&gt;"),
-            '"' => safe.push_str("&quot;"),
-            character if character.is_control() || matches!(character, '\u{fffe}' | '\u{ffff}') => {
-                safe.push(' ');
-            }
-            character => safe.push(character),
-        }
-    }
-    safe
+    let text = text.replace(|c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'), " ");
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
 /// How to draw a character without a font.

@@ -114,22 +114,14 @@ pub(crate) enum QrCodeColour {
 /// A theme at a depth of colour.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Theme {
-    pub(super) kind: ThemeKind,
-    pub(super) depth: ColourDepth,
+    pub kind: ThemeKind,
+    pub depth: ColourDepth,
 }
 
 impl Theme {
     /// With `ColourDepth::None` (from `NO_COLOR` or `--color never`) every theme keeps bold and reverse.
     pub fn new(kind: ThemeKind, depth: ColourDepth) -> Self {
         Self { kind, depth }
-    }
-
-    pub fn kind(&self) -> ThemeKind {
-        self.kind
-    }
-
-    pub fn depth(&self) -> ColourDepth {
-        self.depth
     }
 
     /// The theme the key switches to.

@@ -134,7 +134,7 @@ fn opposites_have_different_marks_in_every_set_of_glyphs() {
 
 #[test]
 fn the_background_stays_the_terminals_own_except_under_blocks() {
-    for theme in themes().filter(|theme| theme.kind() != ThemeKind::HighContrast) {
+    for theme in themes().filter(|theme| theme.kind != ThemeKind::HighContrast) {
         for role in ColourRole::ALL {
             assert_eq!(theme.style(role).bg, None, "{role:?} in {theme:?}");
         }

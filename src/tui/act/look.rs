@@ -122,7 +122,7 @@ impl Ui {
 
     pub(super) fn set_theme(&mut self, theme: Theme) -> Vec<Effect> {
         self.theme = theme;
-        self.done(format!("theme: {}", theme.kind().name()))
+        self.done(format!("theme: {}", theme.kind.name()))
     }
 
     pub(super) fn toggle_big(&mut self) -> Vec<Effect> {

@@ -191,7 +191,7 @@ impl Ui {
                 Vec::new()
             }
             ListChoice::Layout(layout) => self.set_layout(layout, snapshot)?,
-            ListChoice::Theme(kind) => self.set_theme(Theme::new(kind, self.theme.depth())),
+            ListChoice::Theme(kind) => self.set_theme(Theme::new(kind, self.theme.depth)),
             ListChoice::Motion(motion) => {
                 self.options.motion = motion;
                 self.done(format!("motion {}: {}", motion.name(), motion.doc()))
