@@ -131,11 +131,24 @@ pub(super) struct PathQuery {
 }
 
 impl PathQuery {
-    /// From one card to another. All cards are obstacles.
+    /// From one card to another, around all cards. Within a zone only its cards are obstacles, between zones all boxes are.
     pub(super) fn between(layout: &CardLayout, from: usize, to: usize) -> Option<Self> {
         let (start, goal) = (*layout.cards.get(from)?, *layout.cards.get(to)?);
-        Some(Self { area: layout.area, start, goal, obstacles: layout.cards.clone() })
+        let LayoutGeometry::Zones(boxes) = &layout.geometry else {
+            return Some(Self { area: layout.area, start, goal, obstacles: layout.cards.clone() });
+        };
+        let (home, away) = (box_of(boxes, from)?, box_of(boxes, to)?);
+        if home.grid_position == away.grid_position {
+            let obstacles = home.members.iter().map(|member| layout.cards[*member]).collect();
+            return Some(Self { area: inside(home.area), start, goal, obstacles });
+        }
+        let obstacles = boxes.iter().map(|zone| zone.area).collect();
+        Some(Self { area: layout.area, start: home.area, goal: away.area, obstacles })
     }
+}
+
+pub(super) fn box_of(boxes: &[ZoneBox], node: usize) -> Option<&ZoneBox> {
+    boxes.iter().find(|zone| zone.members.contains(&node))
 }
 
 /// The shortest path around obstacles and partitions, by breadth-first search.

@@ -105,10 +105,7 @@ impl Streets<'_> {
         if message.is_blocked() || !straight.iter().any(|cell| self.partitions.contains(cell)) {
             return straight;
         }
-        let query = match &self.layout.geometry {
-            LayoutGeometry::Zones(boxes) => zones::path_query(self.layout, boxes, (from, to)),
-            LayoutGeometry::Rows | LayoutGeometry::Ring(_) => PathQuery::between(self.layout, from, to),
-        };
+        let query = PathQuery::between(self.layout, from, to);
         let query = query.map(|it| PathQuery { area: it.area.intersection(paint.buffer.area), ..it });
         query.and_then(|query| detour(&query, &self.partitions)).unwrap_or(straight)
     }

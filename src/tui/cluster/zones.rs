@@ -15,7 +15,7 @@ use crate::{
 };
 
 use super::card_layout::{
-    CardDimensions, CardLayout, CardSize, LayoutGeometry, PathQuery, ZoneBox, detour, grid, walk,
+    CardDimensions, CardLayout, CardSize, LayoutGeometry, PathQuery, ZoneBox, box_of, detour, grid, walk,
 };
 
 /// Each with its lane: the free columns at the right of a box for messages between cards above each other.
@@ -101,10 +101,6 @@ fn fit(
     Some(CardLayout { size, columns: 1, geometry: LayoutGeometry::Zones(boxes), cards, area, gap: street })
 }
 
-fn box_of(boxes: &[ZoneBox], node: usize) -> Option<&ZoneBox> {
-    boxes.iter().find(|zone| zone.members.contains(&node))
-}
-
 /// Within a zone between its cards, else through the streets between the boxes.
 pub(super) fn route(layout: &CardLayout, boxes: &[ZoneBox], (from, to): (usize, usize)) -> Vec<Position> {
     let (Some(home), Some(away)) = (box_of(boxes, from), box_of(boxes, to)) else { return Vec::new() };
@@ -125,7 +121,7 @@ pub(super) fn route(layout: &CardLayout, boxes: &[ZoneBox], (from, to): (usize, 
     if !cells.is_empty() && cells.iter().all(|cell| layout.area.contains(*cell) && layout.is_free(*cell)) {
         return cells;
     }
-    path_query(layout, boxes, (from, to)).and_then(|query| detour(&query, &[])).unwrap_or_default()
+    PathQuery::between(layout, from, to).and_then(|query| detour(&query, &[])).unwrap_or_default()
 }
 
 /// The corners of a path, in order.
@@ -169,22 +165,6 @@ fn outer_corners((home, a): (&ZoneBox, Rect), (away, b): (&ZoneBox, Rect), shift
         }
         _ => None,
     }
-}
-
-/// Within a zone the other cards are obstacles, between zones all boxes are.
-pub(super) fn path_query(
-    layout: &CardLayout,
-    boxes: &[ZoneBox],
-    (from, to): (usize, usize),
-) -> Option<PathQuery> {
-    let (home, away) = (box_of(boxes, from)?, box_of(boxes, to)?);
-    if home.grid_position == away.grid_position {
-        let obstacles = home.members.iter().map(|member| layout.cards[*member]).collect();
-        let (start, goal) = (layout.cards[from], layout.cards[to]);
-        return Some(PathQuery { area: inside(home.area), start, goal, obstacles });
-    }
-    let obstacles = boxes.iter().map(|zone| zone.area).collect();
-    Some(PathQuery { area: layout.area, start: home.area, goal: away.area, obstacles })
 }
 
 /// In the middle of the street between two boxes that share no side. Otherwise between single cards, where there is room.
