@@ -122,7 +122,7 @@ fn fits_width(paint: &Painter<'_>, size: PixelSize, width: u16, snapshot: &Snaps
     let smaller = size.and_smaller(paint.glyphs).nth(1).unwrap_or(size);
     let state_width = |text: &str| smaller.width(text).unwrap_or(0);
     let room = width.saturating_sub(GUTTER + STATE_GAP + lanes::width(width));
-    snapshot.run.simulation().node_ids().all(|node| {
+    snapshot.node_ids().all(|node| {
         let state = status_word(snapshot, node).map_or(USUAL_STATE, |(_, word)| word);
         let state = state_width(state).max(state_width(USUAL_STATE));
         // A value that has no large letters is drawn in small ones.
@@ -151,7 +151,7 @@ fn draw_all(
     draw_headline(paint, headline, layout.headline, snapshot);
     rows.take_top(layout.gap.min(1));
     let sides = &snapshot.view.sides;
-    let everybody: Vec<NodeId> = (0..snapshot.view.replicas.len()).map(NodeId::at).collect();
+    let everybody: Vec<NodeId> = snapshot.node_ids().collect();
     let sides = if sides.len() > 1 { &sides[..] } else { &[everybody] };
     let width = rows.0.width.saturating_sub(lanes::width(rows.0.width));
     let lanes = Rect { x: rows.0.x + width, width: rows.0.width - width, ..rows.0 };

@@ -26,7 +26,6 @@ use crate::{
         },
         lost_write_text,
     },
-    sim::NodeStatus,
     terminal::paint::clip,
 };
 
@@ -34,7 +33,7 @@ use super::{
     sql_status::SqlStatus,
     ui::{Overlay, SidePanel, Ui, next_write},
 };
-use replication::{about_repair, advise, advise_at, clip_name, name, nodes, recover};
+use replication::{about_repair, advise, advise_at, clip_name, name, recover};
 
 /// The columns of a line of advice: a terminal has 80, and its mark takes 3.
 pub(super) const MAX_WIDTH: usize = 77;
@@ -102,7 +101,7 @@ fn script_progress(snapshot: &Snapshot) -> Option<(usize, usize)> {
 }
 
 fn about_outage(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    let fault = snapshot.view.replicas[ui.selection.replica.index()].status.recovery()?;
+    let fault = snapshot.replica(ui.selection.replica).status.recovery()?;
     Some(advise(recover(fault, ui.selection.replica, snapshot)))
 }
 
@@ -117,11 +116,10 @@ fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if !snapshot.view.partitions.is_empty() || ui.side_panel == SidePanel::Inspector {
         return None;
     }
-    let up = |node: &NodeId| snapshot.view.replicas[node.index()].status == NodeStatus::Up;
-    let wrong = |by: NodeId| {
-        snapshot.view.replicas[by.index()].believes_down.iter().copied().find(up).map(|about| (by, about))
-    };
-    let (by, about) = nodes(snapshot).filter(up).find_map(wrong)?;
+    let up = |node: &NodeId| snapshot.is_up(*node);
+    let wrong =
+        |by: NodeId| snapshot.replica(by).believes_down.iter().copied().find(up).map(|about| (by, about));
+    let (by, about) = snapshot.node_ids().filter(up).find_map(wrong)?;
     let tip = InspectFalseBelief { by: name(snapshot, by), about: name(snapshot, about) };
     Some(advise_at(by, tip, snapshot))
 }
@@ -137,7 +135,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let is_stale = |node: &NodeId| snapshot.is_stale(*node);
     let is_moving =
         snapshot.view.messages.iter().any(|message| message.held_since().is_none()) || is_applying(snapshot);
-    let stale = std::iter::once(ui.selection.replica).chain(nodes(snapshot)).find(is_stale);
+    let stale = std::iter::once(ui.selection.replica).chain(snapshot.node_ids()).find(is_stale);
     if let Some(node) = stale.filter(|_| is_moving && snapshot.tally.reads == 0) {
         return Some(advise_at(node, ReadBeforeCatchUp(name(snapshot, node)), snapshot));
     }

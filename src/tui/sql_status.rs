@@ -37,7 +37,7 @@ impl<'a> SqlStatus<'a> {
     }
 
     fn host(self) -> NodeStatus {
-        self.snapshot.view.replicas[self.node.index()].status
+        self.snapshot.replica(self.node).status
     }
 
     /// True if the host is up and its database answers.

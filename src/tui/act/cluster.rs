@@ -60,7 +60,7 @@ impl Ui {
     pub(super) fn open_admin_tasks(&mut self, snapshot: &Snapshot) -> ActionResult {
         let entries = admin_entries(self.selection.replica, snapshot);
         if entries.is_empty() {
-            let replica = &snapshot.view.replicas[self.selection.replica.index()];
+            let replica = snapshot.replica(self.selection.replica);
             return Err(Refusal::Unavailable { name: replica.name.to_string(), status: replica.status });
         }
         Ok(self.open_list(ListKind::Admin, entries))

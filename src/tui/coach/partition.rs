@@ -13,7 +13,7 @@ use crate::{
     tui::ui::Ui,
 };
 
-use super::replication::{advise, advise_at, clip_name, name, nodes};
+use super::replication::{advise, advise_at, clip_name, name};
 
 pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let view = &snapshot.view;
@@ -93,7 +93,8 @@ fn client_name(snapshot: &Snapshot, client: ClientId) -> String {
 
 /// The writes of a side that no replica beyond the partition has.
 fn unshared_writes(snapshot: &Snapshot, side: &[NodeId]) -> Vec<WriteId> {
-    let beyond = |dot| nodes(snapshot).any(|node| !side.contains(&node) && snapshot.vector(node).covers(dot));
+    let beyond =
+        |dot| snapshot.node_ids().any(|node| !side.contains(&node) && snapshot.vector(node).covers(dot));
     let count = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
     let is_own =
         |version: &Version| version.dot.counter > 0 && side.contains(&replica_of(version.dot.node, count).0);

@@ -44,9 +44,8 @@ pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 }
 
 fn is_leader(node: NodeId, snapshot: &Snapshot) -> bool {
-    let replica = &snapshot.view.replicas[node.index()];
-    replica.status == NodeStatus::Up
-        && replica.member.as_ref().is_some_and(|member| member.role == MemberRole::Primary)
+    let member = snapshot.replica(node).member.as_ref();
+    snapshot.is_up(node) && member.is_some_and(|member| member.role == MemberRole::Primary)
 }
 
 /// True before the first write and the first partition.
@@ -55,8 +54,7 @@ pub(super) fn is_untouched(snapshot: &Snapshot) -> bool {
 }
 
 fn about_missing_primary(policy: &PrimaryPolicy, members: &[NodeId], snapshot: &Snapshot) -> Advice {
-    let is_up = |node: &&NodeId| snapshot.view.replicas[node.index()].status == NodeStatus::Up;
-    let by_election = match (&policy.failover, members.iter().find(is_up)) {
+    let by_election = match (&policy.failover, members.iter().find(|node| snapshot.is_up(**node))) {
         (FailoverMode::Manual, Some(up)) => return advise_at(*up, Tip::Promote, snapshot),
         (FailoverMode::Manual, None) => return advise(Tip::RestartOne),
         (FailoverMode::Monitors(_), _) => false,
@@ -117,7 +115,7 @@ impl RegionAdvisor<'_> {
     /// True if messages pass both ways between the leaders of two regions.
     fn connected(&self, one: usize, other: usize) -> bool {
         let (Some(one), Some(other)) = (self.leader(one), self.leader(other)) else { return false };
-        !blocks(self.snapshot, one, other) && !blocks(self.snapshot, other, one)
+        !self.snapshot.blocks(one, other) && !self.snapshot.blocks(other, one)
     }
 
     /// A partition between the region that takes the writes and another.
@@ -183,21 +181,17 @@ pub(super) fn clip_name(text: &str) -> String {
     clip(text, 9, "~")
 }
 
-fn blocks(snapshot: &Snapshot, from: NodeId, to: NodeId) -> bool {
-    snapshot.view.partitions.iter().any(|partition| partition.shape.blocks(from, to))
-}
-
 /// Brings a replica up again; what it does then.
 pub(super) fn recover(fault: NodeFault, node: NodeId, snapshot: &Snapshot) -> Tip {
     let hints = |holder: NodeId| {
-        let replica = &snapshot.view.replicas[holder.index()];
-        let can_send = replica.status == NodeStatus::Up && !blocks(snapshot, holder, node);
-        if can_send { replica.hints.iter().filter(|hint| hint.target == node).count() } else { 0 }
+        let hints = snapshot.replica(holder).hints.iter().filter(|hint| hint.target == node);
+        let can_send = snapshot.is_up(holder) && !snapshot.blocks(holder, node);
+        if can_send { hints.count() } else { 0 }
     };
-    let replica = &snapshot.view.replicas[node.index()];
+    let replica = snapshot.replica(node);
     let then = if replica.status != NodeStatus::Crashed {
         AfterRecovery::HandlesQueue
-    } else if let Some(holder) = nodes(snapshot).find(|holder| hints(*holder) > 0) {
+    } else if let Some(holder) = snapshot.node_ids().find(|holder| hints(*holder) > 0) {
         AfterRecovery::GetsHints { holder: name(snapshot, holder), one: hints(holder) == 1 }
     } else if replica.held.iter().all(KeyState::is_empty) {
         AfterRecovery::IsEmpty
@@ -219,8 +213,4 @@ pub(super) fn about_repair(repair: &Command, snapshot: &Snapshot) -> Advice {
         Command::SetLink { .. } => advise(Tip::StopLoss),
         _ => advise(Tip::Heal),
     }
-}
-
-pub(super) fn nodes(snapshot: &Snapshot) -> impl Iterator<Item = NodeId> {
-    (0..snapshot.view.replicas.len()).map(NodeId::at)
 }

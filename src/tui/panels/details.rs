@@ -48,7 +48,7 @@ impl FieldWriter<'_, '_> {
 
 fn inspector_lines(paint: &Painter<'_>, width: u16, ui: &Ui, snapshot: &Snapshot) -> Vec<Line<'static>> {
     let node = ui.selection.replica;
-    let view = &snapshot.view.replicas[node.index()];
+    let view = snapshot.replica(node);
     let mut fields = FieldWriter { paint, width, lines: Vec::new() };
     let status = OutageLabel::of_replica(view)
         .map_or_else(|| "up".into(), |away| format!("{}; {}", away.large, describe_messages(view).1));
@@ -86,7 +86,7 @@ fn add_contents(fields: &mut FieldWriter<'_, '_>, node: NodeId, snapshot: &Snaps
     if snapshot.hidden_replica() == Some(node) {
         return fields.add_coloured("value", "?", ColourRole::Advice);
     }
-    let held = &snapshot.view.replicas[node.index()].held[snapshot.focus.index()];
+    let held = &snapshot.replica(node).held[snapshot.focus.index()];
     let paint = fields.paint;
     for version in held.all_versions() {
         let name = if held.all_versions().len() > 1 { "sibling" } else { "value" };
@@ -134,7 +134,7 @@ fn add_freshness(fields: &mut FieldWriter<'_, '_>, node: NodeId, snapshot: &Snap
 
 /// The replicas that it believes down, and its wrong beliefs.
 fn add_beliefs(fields: &mut FieldWriter<'_, '_>, node: NodeId, snapshot: &Snapshot) {
-    let view = &snapshot.view.replicas[node.index()];
+    let view = snapshot.replica(node);
     if view.status != NodeStatus::Up || !snapshot.view.settings.protocol.has_no_leader() {
         return;
     }
@@ -168,7 +168,7 @@ fn add_tombstone(fields: &mut FieldWriter<'_, '_>, node: NodeId, stamp: Timestam
     if settings.clocks == ClockKind::Lamport {
         return;
     }
-    let now = i128::from(snapshot.view.position.at.0) + i128::from(snapshot.view.replicas[node.index()].skew);
+    let now = i128::from(snapshot.view.position.at.0) + i128::from(snapshot.replica(node).skew);
     let left = i128::from(stamp.time) + i128::from(rules.gc_grace.0) - now;
     if let Ok(left @ 1..) = u64::try_from(left) {
         fields.add("", &format!("deleted; remembered for {} more at least", SimDuration(left)));

@@ -98,7 +98,7 @@ pub(crate) fn draw_next_on_rule(
 /// Stale, conflicting, down and frozen replicas, the partition, the next message.
 pub(crate) fn draw_situation(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
     let names = |word: &str, is_such: &dyn Fn(NodeId) -> bool| {
-        let nodes = (0..snapshot.view.replicas.len()).map(NodeId::at).filter(|node| is_such(*node));
+        let nodes = snapshot.node_ids().filter(|node| is_such(*node));
         let names: Vec<String> = nodes.map(|node| paint.clip(snapshot.replica_name(node), 8)).collect();
         match names.len() {
             0 => None,
@@ -109,11 +109,11 @@ pub(crate) fn draw_situation(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snaps
     let stale = names("stale", &|node| matches!(snapshot.freshness(node), ReplicaFreshness::Stale(_)));
     let conflict =
         names("in conflict", &|node| matches!(snapshot.freshness(node), ReplicaFreshness::InConflict));
-    let status = |node: NodeId| snapshot.view.replicas[node.index()].status;
+
     let away = NodeStatus::ALL.into_iter().filter(|status| *status != NodeStatus::Up);
-    let away = away.filter_map(|away| names(away.labels().0, &|node| status(node) == away));
+    let away = away.filter_map(|away| names(away.labels().0, &|node| snapshot.replica(node).status == away));
     let has_no_database = |node: NodeId| {
-        status(node) == NodeStatus::Up && SqlStatus::of(node, snapshot).is_some_and(|it| !it.is_running())
+        snapshot.is_up(node) && SqlStatus::of(node, snapshot).is_some_and(|it| !it.is_running())
     };
     let away = away.chain(names("database away", &has_no_database));
     let partition = match snapshot.view.partitions.as_slice() {
@@ -303,7 +303,7 @@ fn replication_line(
     if width >= NARROW {
         spans.push(Span::raw(format!("in flight {}", snapshot.view.messages.len())));
     }
-    let mut nodes = (0..snapshot.view.replicas.len()).map(NodeId::at);
+    let mut nodes = snapshot.node_ids();
     let other_keys = snapshot.convergence.other_keys_diverged;
     let state = if nodes.any(|node| matches!(snapshot.freshness(node), ReplicaFreshness::InConflict)) {
         Some((" IN CONFLICT ".to_owned(), ColourRole::Diverged))

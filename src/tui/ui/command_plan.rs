@@ -36,9 +36,9 @@ impl CommandPlan {
     pub(crate) fn isolate(selection: &Selection, snapshot: &Snapshot) -> PlanResult {
         let (node, name) = (selection.replica, selection.replica_name(snapshot));
         check_several_replicas(snapshot)?;
-        let blocks = |from, to| snapshot.view.partitions.iter().any(|it| it.shape.blocks(from, to));
-        let mut others = snapshot.run.simulation().node_ids().filter(|other| *other != node);
-        if others.all(|other| blocks(node, other) && blocks(other, node)) {
+
+        let mut others = snapshot.node_ids().filter(|other| *other != node);
+        if others.all(|other| snapshot.blocks(node, other) && snapshot.blocks(other, node)) {
             return Err(Refusal::AlreadyIsolated(name.into()));
         }
         let command = Command::Partition { name: None, shape: PartitionShape::Isolate(node) };
@@ -57,7 +57,7 @@ impl CommandPlan {
         let fault = registry::entry(action).and_then(|entry| NodeFault::from_name(entry.name));
         let fault = fault.ok_or("this key is no fault of a replica")?;
         let (info, name) = (fault.info(), selection.replica_name(snapshot));
-        let status = snapshot.view.replicas[selection.replica.index()].status;
+        let status = snapshot.replica(selection.replica).status;
         if !info.applies_to.contains(&status) {
             return Err(match info.applies_to[0] {
                 NodeStatus::Up => Refusal::Unavailable { name: name.into(), status },
@@ -80,7 +80,7 @@ impl CommandPlan {
 
     /// Why the selected replica cannot become the primary.
     pub(crate) fn check_promotion(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {
-        let member = &snapshot.view.replicas[selection.replica.index()].member;
+        let member = &snapshot.replica(selection.replica).member;
         let is_primary = match (SqlStatus::of(selection.replica, snapshot), member) {
             (Some(server), _) => server.is_running_as(SqlRole::Primary),
             (None, None) => return Err(Refusal::NoPrimary),
@@ -167,7 +167,7 @@ pub(crate) fn check_several_replicas(snapshot: &Snapshot) -> Result<(), Refusal>
 }
 
 fn check_up(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {
-    let replica = &snapshot.view.replicas[selection.replica.index()];
+    let replica = snapshot.replica(selection.replica);
     match replica.status {
         NodeStatus::Up => Ok(()),
         status => Err(Refusal::Unavailable { name: replica.name.to_string(), status }),
@@ -196,7 +196,7 @@ pub(crate) fn next_removal(snapshot: &Snapshot, node: NodeId) -> Result<KeyOpera
         ValueKind::GrowCounter => return Err(Refusal::GrowOnlyCounter),
         ValueKind::Counter => CrdtUpdate::Decrement(1),
         ValueKind::Set => {
-            let held = &snapshot.view.replicas[node.index()].held[snapshot.focus.index()];
+            let held = &snapshot.replica(node).held[snapshot.focus.index()];
             let last = held.versions().iter().flat_map(|version| version.value.elements()).next_back();
             CrdtUpdate::Remove(last.ok_or(Refusal::EmptySet)?.clone())
         }

@@ -53,7 +53,7 @@ pub(crate) fn link_entries(action: Action, from: NodeId, snapshot: &Snapshot) ->
     let entry = |to: NodeId| {
         ListEntry::new(ListChoice::Link(action, to), (to.index() + 1).to_string(), snapshot.replica_name(to))
     };
-    snapshot.run.simulation().node_ids().filter(|to| *to != from).map(entry).collect()
+    snapshot.node_ids().filter(|to| *to != from).map(entry).collect()
 }
 
 pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {

@@ -114,7 +114,7 @@ fn parse_condition(text: &str, snapshot: &Snapshot) -> Result<Condition, String>
     let (name, rest) = rest.split_once(' ').ok_or(EXAMPLE)?;
     let node = node_named(snapshot, name)?;
     let (verb, value) = rest.split_once(' ').ok_or(EXAMPLE)?;
-    if !snapshot.view.replicas[node.index()].owns[key.index()] {
+    if !snapshot.replica(node).owns[key.index()] {
         let key = &snapshot.view.keys[key.index()];
         return Err(format!("{} keeps no copy of {key}", snapshot.replica_name(node)));
     }

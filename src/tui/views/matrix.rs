@@ -43,8 +43,8 @@ struct ActorColumn {
 }
 
 fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
-    let owns = |node: &NodeId| snapshot.view.replicas[node.index()].owns[snapshot.focus.index()];
-    let nodes = (0..snapshot.view.replicas.len()).map(NodeId::at).filter(owns);
+    let owns = |node: &NodeId| snapshot.replica(*node).owns[snapshot.focus.index()];
+    let nodes = snapshot.node_ids().filter(owns);
     let rows: Vec<_> = nodes.map(|node| (node, snapshot.vector(node))).collect();
     let columns = columns(paint, &rows, snapshot);
     if columns.is_empty() {

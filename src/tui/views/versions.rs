@@ -197,7 +197,7 @@ fn draw_other_keys(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>, body: Rect
         let name = paint.clip(name, usize::from(label.width.saturating_sub(3)));
         paint.text(label, 0, format!("   {name}"), ColourRole::Text);
         // A key without changes is not in the chart.
-        let held = snapshot.view.replicas[node.index()].held[key.index()].versions();
+        let held = snapshot.replica(node).held[key.index()].versions();
         let unchanged = || {
             let (value, write) =
                 (held.first().map(|one| one.value.to_string()), held.first().map(|one| one.id));

@@ -11,7 +11,7 @@ use crate::{
     check::{pluralize, run_history::RunOperation},
     lab::Snapshot,
     protocol::sql::SqlError,
-    sim::{ClientView, NodeStatus, OperationOutcome},
+    sim::{ClientView, OperationOutcome},
     terminal::paint::{ColourRole, Painter, Span, join},
     tui::{cluster::CardSize, sql_status::SqlStatus, ui::ClusterLayout},
 };
@@ -128,11 +128,10 @@ fn hints_badge(ctx: CardContext<'_>) -> Option<CardBadge> {
 
 /// Replicas that it believes down although they are up.
 fn false_suspicion_badge(ctx: CardContext<'_>) -> Option<CardBadge> {
-    let is_up = |node: NodeId| ctx.snapshot.view.replicas[node.index()].status == NodeStatus::Up;
-    let wrong: Vec<NodeId> =
-        ctx.replica().believes_down.iter().copied().filter(|node| is_up(*node)).collect();
+    let is_up = |node: &NodeId| ctx.snapshot.is_up(*node);
+    let wrong: Vec<NodeId> = ctx.replica().believes_down.iter().copied().filter(is_up).collect();
     let names = || join(wrong.iter().map(|node| ctx.snapshot.replica_name(*node)), " ");
-    (is_up(ctx.node) && !wrong.is_empty())
+    (is_up(&ctx.node) && !wrong.is_empty())
         .then(|| CardBadge::new(format!("down? {}", names()), format!("down? {}", wrong.len())))
 }
 

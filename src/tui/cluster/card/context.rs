@@ -26,7 +26,7 @@ impl<'a> CardContext<'a> {
     }
 
     pub(super) fn replica(self) -> &'a ReplicaView {
-        &self.snapshot.view.replicas[self.node.index()]
+        self.snapshot.replica(self.node)
     }
 
     /// `3 nyc`. Only the first nine replicas have a key, and so a number.

@@ -89,7 +89,7 @@ fn values(paint: &Painter<'_>, held: &[Arc<Version>], hidden: usize, width: usiz
 
 /// What is wrong with a replica, in one word. `None` for a fresh one, and while a question hides its freshness.
 pub(crate) fn status_word(snapshot: &Snapshot, node: NodeId) -> Option<(ColourRole, &'static str)> {
-    match (OutageLabel::of_replica(&snapshot.view.replicas[node.index()]), snapshot.freshness(node)) {
+    match (OutageLabel::of_replica(snapshot.replica(node)), snapshot.freshness(node)) {
         (Some(away), _) => Some((away.role, away.large)),
         (None, ReplicaFreshness::Fresh | ReplicaFreshness::Hidden) => None,
         (None, ReplicaFreshness::Stale(_)) => Some((ColourRole::Stale, "STALE")),
