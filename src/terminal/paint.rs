@@ -162,6 +162,11 @@ impl Painter<'_> {
         area.width - width
     }
 
+    /// The same for a text in one colour.
+    pub(crate) fn text_right(&mut self, area: Rect, row: u16, text: &str, role: ColourRole) -> u16 {
+        self.line_right(area, row, &self.span_line(text, role))
+    }
+
     /// Draws one cell, if it lies within the picture.
     pub(crate) fn cell(&mut self, at: Position, symbol: &str, style: Style) {
         if let Some(cell) = self.buffer.cell_mut(at) {

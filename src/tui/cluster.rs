@@ -45,7 +45,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snap
         let keys = if ui.export.is_none() { "  arrows pick " } else { " " };
         let legend = format!("{fresh} fresh  {stale} stale{keys}");
         if line.width() + legend.width() + 4 <= usize::from(area.width) {
-            paint.line_right(area, row, &paint.span_line(legend, ColourRole::Dim));
+            paint.text_right(area, row, &legend, ColourRole::Dim);
         }
     }
     if note_height > 0 {
@@ -115,7 +115,7 @@ fn draw_zone_frame(paint: &mut Painter<'_>, zone: &ZoneBox, snapshot: &Snapshot)
     let replicas = zone.members.len();
     let counts = [format!(" {} ", pluralize(replicas as u64, "replica")), format!(" {replicas} ")];
     if let Some(count) = counts.into_iter().find(|count| count.len() <= free) {
-        paint.line_right(edge, 0, &paint.span_line(count, ColourRole::Dim));
+        paint.text_right(edge, 0, &count, ColourRole::Dim);
     }
 }
 

@@ -69,7 +69,7 @@ fn symbols<'a>(ui: &'a Ui, snapshot: &'a Snapshot) -> impl Iterator<Item = (SimT
 pub(super) fn draw(paint: &mut Painter<'_>, row: Rect, ui: &Ui, snapshot: &Snapshot) -> Option<TimeScale> {
     let scale = TimeScale::new(row, snapshot.end.at)?;
     paint.text(row, 0, " 0", ColourRole::Dim);
-    paint.line_right(row, 0, &paint.span_line(format!("{} ", SimDuration(scale.end)), ColourRole::Dim));
+    paint.text_right(row, 0, &format!("{} ", SimDuration(scale.end)), ColourRole::Dim);
     let (track, border) = (paint.glyphs.line.0, paint.style(ColourRole::Border));
     paint.fill_row(scale.area.x..=scale.column(snapshot.end.at), row.y, track, border);
     let mut shown: Vec<Option<TimelineSymbol<'_>>> = vec![None; usize::from(scale.area.width)];

@@ -117,6 +117,6 @@ fn draw_curve(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, curve: &Luc
         paint.cell(place, &main_key(Action::TurningPoint), paint.style(ColourRole::HintKey));
     }
     for (row, label) in [(0, "100%"), (area.height - 1, "0%")] {
-        paint.line_right(area, row, &paint.span_line(label, ColourRole::Dim));
+        paint.text_right(area, row, label, ColourRole::Dim);
     }
 }

@@ -137,8 +137,7 @@ fn draw_text(paint: &mut Painter<'_>, area: Rect, text: &LargeText, (ui, snapsho
     }
     let forms = coach::narration(ui, snapshot).into_iter().flat_map(|it| [it.progress, it.short]);
     if let Some(progress) = forms.into_iter().find(|form| form.len() < usize::from(free)) {
-        let progress = paint.span_line(format!("{progress} "), ColourRole::Dim);
-        paint.line_right(area, area.height.saturating_sub(2), &progress);
+        paint.text_right(area, area.height.saturating_sub(2), &format!("{progress} "), ColourRole::Dim);
     }
 }
 

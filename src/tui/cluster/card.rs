@@ -55,7 +55,7 @@ fn draw_framed(paint: &mut Painter<'_>, area: Rect, size: CardSize, ctx: CardCon
     let edge = narrowed(area);
     let free = usize::from(edge.width).saturating_sub(draw_frame(paint, area, ctx));
     if let Some(text) = top_edge_text(paint, size, free, ctx) {
-        paint.line_right(edge, 0, &paint.span_line(format!(" {text} "), ColourRole::Dim));
+        paint.text_right(edge, 0, &format!(" {text} "), ColourRole::Dim);
     }
     let bottom = Rect { y: area.bottom().saturating_sub(1), height: 1, ..edge };
     if size == CardSize::Small {
@@ -66,7 +66,7 @@ fn draw_framed(paint: &mut Painter<'_>, area: Rect, size: CardSize, ctx: CardCon
     let area = narrowed(inside(area));
     let mut first = area;
     if size != CardSize::Small {
-        first.width = paint.line_right(area, 0, &paint.span_line(text::version(ctx), ColourRole::Dim));
+        first.width = paint.text_right(area, 0, &text::version(ctx), ColourRole::Dim);
         first.width -= u16::from(first.width < area.width);
     }
     let held = value_spans(paint, ctx, first.width.into());
@@ -94,7 +94,7 @@ fn draw_small_bottom_edge(paint: &mut Painter<'_>, edge: Rect, ctx: CardContext<
     let room = usize::from(edge.width).saturating_sub(line.width() + 3);
     let badges = fit_badges(&badges(ctx, CardSize::Small), room);
     if !badges.is_empty() {
-        paint.line_right(edge, 0, &paint.span_line(format!(" {badges} "), ColourRole::Advice));
+        paint.text_right(edge, 0, &format!(" {badges} "), ColourRole::Advice);
     }
     paint.line(edge, 0, &line);
 }

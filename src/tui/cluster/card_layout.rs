@@ -106,7 +106,7 @@ impl CardLayout {
         let (area, hidden) = (self.area, count.saturating_sub(self.cards.len()));
         if hidden > 0 && area.height > 0 {
             let note = format!(" +{hidden} more: enlarge the terminal ");
-            paint.line_right(area, area.height - 1, &paint.span_line(note, ColourRole::Selected));
+            paint.text_right(area, area.height - 1, &note, ColourRole::Selected);
         }
     }
 

@@ -54,8 +54,7 @@ fn draw_page(
 ) -> (Vec<(Rect, usize)>, isize) {
     let mut rows = RemainingArea(area);
     let (header, footer) = (rows.take_top(1), rows.take_bottom(1));
-    let free =
-        paint.line_right(header, 0, &paint.span_line(format!(" {} ", page.status), ColourRole::HintKey));
+    let free = paint.text_right(header, 0, &format!(" {} ", page.status), ColourRole::HintKey);
     paint.text(Rect { width: free, ..header }, 0, format!(" {}", page.title), ColourRole::Title);
     draw_keys(paint, footer, screen, page);
     let mut outcome = page.outcome.clone();
@@ -205,7 +204,7 @@ fn draw_choices(
         let vote = votes.get(index).filter(|votes| **votes > 0);
         let vote = vote.map(|votes| format!(" {} ", pluralize(u64::from(*votes), "vote")));
         for (text, role) in [(more, ColourRole::Dim), (vote, ColourRole::HintKey)] {
-            row.width = paint.line_right(row, 0, &paint.span_line(text.unwrap_or_default(), role));
+            row.width = paint.text_right(row, 0, &text.unwrap_or_default(), role);
         }
         let role = if index == selected { ColourRole::Selected } else { ColourRole::Text };
         let text = paint.span(format!(" {:>digits$} {} ", index + 1, page.choices[index].0), role);

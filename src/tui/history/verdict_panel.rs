@@ -75,11 +75,8 @@ impl HistoryViewer {
         let sentence = judged.sentence(&self.rows.imported.history);
         let (word, rest) = sentence.split_once(':').unwrap_or((&sentence, ""));
         let (word, rest) = (format!("{mark} {}", word.to_uppercase()), format!(" {rest}"));
-        paint.line(
-            area,
-            0,
-            &paint.mixed_line(&[("  ", ColourRole::Text), (&word, role), (&rest, ColourRole::Text)]),
-        );
+        let parts = [("  ", ColourRole::Text), (&word, role), (&rest, ColourRole::Text)];
+        paint.line(area, 0, &paint.mixed_line(&parts));
     }
 
     /// The current violation in sentences, or the reason why there is none.

@@ -171,8 +171,7 @@ pub(crate) fn draw_advice(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot
     }
     let forms = [narration.progress, narration.short];
     if let Some(progress) = forms.into_iter().find(|text| text.width() + 3 <= usize::from(free)) {
-        let progress = paint.span_line(format!(" {progress} "), ColourRole::Dim);
-        paint.line_right(area, area.height.saturating_sub(1), &progress);
+        paint.text_right(area, area.height.saturating_sub(1), &format!(" {progress} "), ColourRole::Dim);
     }
 }
 

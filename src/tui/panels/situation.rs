@@ -90,8 +90,7 @@ pub(crate) fn draw_next_on_rule(
     let both = join(whole.into_iter().chain(next.as_deref()), "  ");
     let texts = [Some(both).filter(|text| !text.is_empty()), next].into_iter().flatten();
     if let Some(text) = texts.map(|text| format!(" {text} ")).find(fits) {
-        let line = paint.span_line(text, ColourRole::Title);
-        paint.line_right(Rect { width: area.width - 1, ..area }, 0, &line);
+        paint.text_right(Rect { width: area.width - 1, ..area }, 0, &text, ColourRole::Title);
     }
 }
 

@@ -153,11 +153,8 @@ fn keys_text(ui: &Ui, served: &ServerInfo) -> String {
     });
     let people = (ui.class.state().places().count() > 0).then(|| {
         let turns = if ui.class.state().names == NameVisibility::Hidden { "show" } else { "hide" };
-        format!(
-            "{}: {turns} names   {}: take out the chosen one",
-            main_key(Action::Names),
-            main_key(Action::Delete)
-        )
+        let (names, delete) = (main_key(Action::Names), main_key(Action::Delete));
+        format!("{names}: {turns} names   {delete}: take out the chosen one")
     });
     [next, people].into_iter().flatten().collect::<Vec<_>>().join("   ")
 }

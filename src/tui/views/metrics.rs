@@ -70,13 +70,9 @@ fn draw_consistency_times(paint: &mut Painter<'_>, area: Rect, snapshot: &Snapsh
     let max = buckets.iter().map(|(_, count)| *count).max().unwrap_or(0).max(1);
     for (row, (upper, count)) in (2..area.height).zip(&buckets) {
         let length = usize::try_from((count * room).div_ceil(max)).unwrap_or(0);
-        let (name, bar) =
-            (format!("{:>label$} ", format!("up to {upper}")), paint.glyphs.block.repeat(length));
-        paint.line(
-            area,
-            row,
-            &paint.mixed_line(&[(&name, Dim), (&bar, Message), (&format!(" {count}"), Text)]),
-        );
+        let name = format!("{:>label$} ", format!("up to {upper}"));
+        let (bar, count) = (paint.glyphs.block.repeat(length), format!(" {count}"));
+        paint.line(area, row, &paint.mixed_line(&[(&name, Dim), (&bar, Message), (&count, Text)]));
     }
 }
 

@@ -118,10 +118,8 @@ fn legend(paint: &Painter<'_>, ctx: &DiagramContext<'_>) -> Line<'static> {
     let marks = marks.into_iter().flat_map(|(role, text)| entry(paint.glyphs.mark(role), role, text));
     let keys = [("arrows", "scrub"), ("{ }", "zoom"), ("Enter", "cause and effect")];
     let keys = keys.into_iter().filter(|_| ctx.ui.export.is_none()).flat_map(|(key, action)| {
-        paint.mixed_line(&[
-            (&format!("  {key}"), ColourRole::HintKey),
-            (&format!(" {action}"), ColourRole::Dim),
-        ])
+        let key = paint.span(format!("  {key}"), ColourRole::HintKey);
+        [key, paint.span(format!(" {action}"), ColourRole::Dim)]
     });
     marks.chain(keys).collect()
 }

@@ -93,11 +93,8 @@ pub(crate) fn draw_label(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>, node
     let is_selected = node == ctx.ui.selection.replica;
     let number = if node.index() < 9 { (node.index() + 1).to_string() } else { " ".to_owned() };
     let name = paint.clip(ctx.snapshot.replica_name(node), usize::from(area.width.saturating_sub(4)));
-    let (mark, role) = if is_selected {
-        (paint.glyphs.mark(ColourRole::Selected), ColourRole::Title)
-    } else {
-        (" ", ColourRole::Text)
-    };
+    let mark = if is_selected { paint.glyphs.mark(ColourRole::Selected) } else { " " };
+    let role = if is_selected { ColourRole::Title } else { ColourRole::Text };
     let parts = [(mark, ColourRole::Title), (&format!("{number} "), ColourRole::HintKey), (&name, role)];
     paint.line(area, 0, &paint.mixed_line(&parts));
 }
