@@ -58,6 +58,7 @@ pub use awaited_event::{ANOMALY_SEARCH_LIMIT, AwaitedEvent};
 pub use class_copy::{CopyCall, CopyOperation};
 pub use comparison::CompareWith;
 pub use condition_lane::{ConditionLane, LaneValue, TrackedCondition};
+pub(crate) use distinct::distinct;
 pub use events::MAX_EVENTS;
 pub use explanation::Explanation;
 pub use freshness::ReplicaFreshness;

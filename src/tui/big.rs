@@ -151,8 +151,7 @@ fn draw_all(
     draw_headline(paint, headline, layout.headline, snapshot);
     rows.take_top(layout.gap.min(1));
     let sides = &snapshot.view.sides;
-    let everybody: Vec<NodeId> = snapshot.node_ids().collect();
-    let sides = if sides.len() > 1 { &sides[..] } else { &[everybody] };
+    let sides = if sides.len() > 1 { &sides[..] } else { &[snapshot.node_ids().collect()] };
     let width = rows.0.width.saturating_sub(lanes::width(rows.0.width));
     let lanes = Rect { x: rows.0.x + width, width: rows.0.width - width, ..rows.0 };
     let mut partitions = Vec::new();

@@ -99,9 +99,7 @@ fn action_for(command: &Command) -> Option<Action> {
     match command {
         Command::Partition { shape: PartitionShape::Isolate(_), .. } => Some(Action::Isolate),
         Command::Partition { shape: PartitionShape::Link(..), .. } => Some(Action::PartitionLink),
-        Command::Partition { shape: PartitionShape::Groups(_) | PartitionShape::OneWay { .. }, .. } => {
-            Some(Action::Groups)
-        }
+        Command::Partition { .. } => Some(Action::Groups),
         // A recovery is found by its fault.
         Command::Fault(fault, _) if fault.info().status_after != NodeStatus::Up => {
             registry::named(fault.info().name)

@@ -8,7 +8,7 @@ mod requests;
 mod sql;
 
 use crate::{
-    action::{CoordinatorRule, ReadRepair, SemiSyncMode, SynchronousCommit},
+    action::{CoordinatorRule, PrimaryAccess, ReadPreference, ReadRepair, SemiSyncMode, SynchronousCommit},
     lab::Snapshot,
     sentences::{
         NO_LEADER, NOT_IN_SYSTEM,
@@ -62,8 +62,8 @@ knobs! {
     Timeout "timeout" requests::timeout, Some(requests::TIMEOUT);
     MinReplicas "min replicas" repair::min_replicas, None;
     MaxLag "  max lag" repair::max_lag, Some(repair::MAX_LAG);
-    ReadPreference "reads from" |it| sql::reads_from(it).or_else(|_| repair::reads_from(it)), None;
-    PrimaryAccess "access" repair::access, None;
+    ReadPreference "reads from" |it| sql::reads_from(it).or_else(|_| repair::primary_rule::<ReadPreference>(it)), None;
+    PrimaryAccess "access" repair::primary_rule::<PrimaryAccess>, None;
     Elsewhere "other writes" |it| fixed(OtherWrites(repair::single_primary(it)?.writes_elsewhere)), None;
     Failover "failover" |it| fixed(Rule(protocol(it).failover_description().ok_or(NO_LEADER)?)), None;
     Durability "durability" repair::durability, None;

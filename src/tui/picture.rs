@@ -18,7 +18,7 @@ use super::{
     coach,
     draw::draw,
     panels::sentence_rows,
-    ui::{ClusterLayout, ExportLayout, Toggle, Ui, UiOptions, View},
+    ui::{ClusterLayout, ExportLayout, Toggle, Ui, View},
 };
 
 #[derive(Debug, Clone, Copy)]
@@ -44,9 +44,8 @@ pub fn render_picture(
     options: RenderOptions,
     (said, rows): (Option<&LessonPrompt>, u16),
 ) -> Buffer {
-    let mut ui = Ui::new(options.theme, options.glyphs)
-        .with_options(UiOptions { big: options.big, ..UiOptions::default() });
-    (ui.view, ui.options.layout) = (options.view, options.layout);
+    let mut ui = Ui::new(options.theme, options.glyphs);
+    (ui.view, ui.options.layout, ui.options.big) = (options.view, options.layout, options.big);
     render_for_export(&mut ui, &paused_snapshot(timeline, focus, said.cloned()), options.size, rows)
 }
 

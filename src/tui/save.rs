@@ -2,7 +2,7 @@
 //! file.
 
 use std::{
-    fs::{self, File, OpenOptions},
+    fs::{self, File},
     io::{ErrorKind, Write},
 };
 
@@ -127,7 +127,7 @@ fn write_new(stem: &str, ending: &str, bytes: &[u8]) -> Result<(String, File), S
             1 => format!("{stem}.{ending}"),
             number => format!("{stem}-{number}.{ending}"),
         };
-        let written = match OpenOptions::new().write(true).create_new(true).open(&name) {
+        let written = match File::create_new(&name) {
             Ok(mut file) => file.write_all(bytes).map(|()| file).inspect_err(|_| {
                 let _ = fs::remove_file(&name);
             }),

@@ -125,7 +125,8 @@ fn draw_run(paint: &mut Painter<'_>, mut rows: RemainingArea, screen: &GameScree
     let timeline = screen.replay.as_ref().map_or(&run.timeline, |replay| &replay.timeline);
     let mut log = run_log(run);
     if let Some(replay) = &screen.replay {
-        log.retain(|line| line.at.step <= replay.position().step && line.at.at <= replay.position().at);
+        let now = replay.timeline.position();
+        log.retain(|line| line.at.step <= now.step && line.at.at <= now.at);
     }
     let cards = board::card_height(timeline);
     let room = rows.0.height.saturating_sub(cards + 1 + MIN_LOG_ROWS).clamp(1, MAX_LANES);

@@ -6,7 +6,7 @@ use ratatui::layout::{Position, Rect};
 
 use super::progress_file::ProgressFile;
 use crate::{
-    base::{RunPosition, SimTime},
+    base::SimTime,
     classroom::participants::Classroom,
     lab::{
         ServerInfo, Timeline,
@@ -81,10 +81,6 @@ impl StoryReplay {
     /// False after the last picture.
     fn advance(&mut self) -> bool {
         self.frames.pop().map(|time| self.timeline.seek_time(time)).is_some()
-    }
-
-    pub(super) fn position(&self) -> RunPosition {
-        self.timeline.position()
     }
 }
 

@@ -228,11 +228,7 @@ impl fmt::Display for ActionOperand<'_> {
 impl OperationDetails<'_> {
     /// The value to show, with the text before it.
     pub(super) fn displayed_value(&self) -> Option<(&'static str, String)> {
-        match (&self.argument, &self.result) {
-            (_, Some(result)) => Some(("→ ", result.clone())),
-            (Some(argument), None) => Some(("", argument.clone())),
-            (None, None) => None,
-        }
+        self.result.clone().map(|result| ("→ ", result)).or_else(|| Some(("", self.argument.clone()?)))
     }
 
     pub(super) fn outcome_name(&self) -> &'static str {

@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 
 use crate::{
     action::{
-        AntiEntropy, AntiEntropyMode, Command, DigestKind, HintHolder, HintRules, PrimaryAccess,
-        PrimaryPolicy, ReadPreference, SettingChange, WritePropagation,
+        AntiEntropy, AntiEntropyMode, Command, DigestKind, EnumOption, HintHolder, HintRules, PrimaryPolicy,
+        SettingChange, WritePropagation,
     },
     base::SimDuration,
     lab::Snapshot,
@@ -148,9 +148,9 @@ pub(super) fn max_lag(snapshot: &Snapshot) -> KnobResult {
     KnobState::steps(Setting::MaxLag(now), &steps, now, |lag| Command::Set(SettingChange::MaxLag(lag)))
 }
 
-pub(super) fn reads_from(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn primary_rule<R: EnumOption>(snapshot: &Snapshot) -> KnobResult {
     single_primary(snapshot)?;
-    rule_state::<ReadPreference>(snapshot)
+    rule_state::<R>(snapshot)
 }
 
 /// In a SQL database the settings of a commit say what a crash loses.
@@ -161,9 +161,4 @@ pub(super) fn durability(snapshot: &Snapshot) -> KnobResult {
     } else {
         fixed(Setting::Disk(settings.protocol.durability()))
     }
-}
-
-pub(super) fn access(snapshot: &Snapshot) -> KnobResult {
-    single_primary(snapshot)?;
-    rule_state::<PrimaryAccess>(snapshot)
 }

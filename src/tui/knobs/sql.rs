@@ -3,7 +3,7 @@
 use crate::{
     action::{Command, EnumOption, ReadPreference, SettingChange, SqlPolicy, StandbyNames},
     base::{NodeId, SimDuration},
-    lab::Snapshot,
+    lab::{Snapshot, distinct},
     net::LatencyDistribution,
     protocol::sql::policy::StandbySelection,
     scenario::problem::quoted,
@@ -63,12 +63,7 @@ pub(super) fn standby_names(snapshot: &Snapshot) -> KnobResult {
     let usual = usual.iter().filter(|_| standbys > 0);
     let (none, now) = (StandbyNames::default(), &policy.postgres.standby_names);
     let preset = snapshot.scenario.settings.sql().map(|policy| &policy.postgres.standby_names);
-    let mut choices: Vec<&StandbyNames> = Vec::new();
-    for names in [&none].into_iter().chain(preset).chain(usual).chain([now]) {
-        if !choices.contains(&names) {
-            choices.push(names);
-        }
-    }
+    let choices = distinct([&none].into_iter().chain(preset).chain(usual).chain([now]));
     let text = (now.count > 0).then(|| now.text(|node| snapshot.replica_name(node)));
     KnobState::choices(Setting::StandbyNames(text), &choices, now, |names| {
         Command::Set(SettingChange::StandbyNames(names.clone()))

@@ -33,6 +33,9 @@ pub(crate) fn draw_overlay(
 }
 
 fn list_title(paint: &Painter<'_>, kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
+    let (here, known) = snapshot.anomaly_counts();
+    let server = paint.clip(ui.selection.replica_name(snapshot), 20);
+    let client = paint.clip(snapshot.view.names.client(ui.selection.client), 20);
     let title = match kind {
         ListKind::Help => "Help: type to search, Enter runs, Esc closes",
         ListKind::SecondReplica(_) => "The link to which replica? A number or Enter",
@@ -40,29 +43,20 @@ fn list_title(paint: &Painter<'_>, kind: ListKind, ui: &Ui, snapshot: &Snapshot)
         ListKind::Branch => "Branches: Enter goes over; this line stays as a branch",
         ListKind::Verdicts if ui.history().is_some() => "Keys: type to search, Enter goes there",
         ListKind::Verdicts => {
-            let (here, known) = snapshot.anomaly_counts();
-            return format!(
-                "Verdicts, {here} of {known} anomalies so far: Enter goes there, e then explains"
-            );
+            &format!("Verdicts, {here} of {known} anomalies so far: Enter goes there, e then explains")
         }
         ListKind::RunUntil => "Run until …",
         ListKind::Track => "A lane under the timeline: when was it true?",
         ListKind::Messages => "Messages on their way: Enter picks one",
         ListKind::Promotion => "How does it become the primary?",
-        ListKind::Admin => {
-            let server = paint.clip(ui.selection.replica_name(snapshot), 20);
-            return format!("Administer {server}: Enter does it");
-        }
+        ListKind::Admin => &format!("Administer {server}: Enter does it"),
         ListKind::MessageFault => "What becomes of the message?",
         ListKind::PartitionSides => "A partition: Enter moves a replica, or begins it",
         ListKind::Compare => "Side by side, on one clock: Enter chooses",
         ListKind::Cures => "Cures, no prices yet: Enter shows one beside this run",
         ListKind::Copy => "Share this run: Enter copies",
         ListKind::Palette => "Everything, by name: type, Enter",
-        ListKind::Session => {
-            let client = paint.clip(snapshot.view.names.client(ui.selection.client), 20);
-            return format!("Session of {client}: Enter changes, Esc closes");
-        }
+        ListKind::Session => &format!("Session of {client}: Enter changes, Esc closes"),
     };
     title.to_owned()
 }

@@ -158,7 +158,7 @@ fn parse_link_changes(text: &str, snapshot: &Snapshot) -> Result<Vec<Command>, S
 }
 
 fn key_named(snapshot: &Snapshot, name: &str) -> Option<KeyId> {
-    (0..).map(KeyId).zip(&snapshot.view.keys).find(|(_, key)| &***key == name).map(|(id, _)| id)
+    snapshot.view.keys.iter().position(|key| **key == *name).map(KeyId::at)
 }
 
 fn client_named(snapshot: &Snapshot, name: &str) -> Result<ClientId, String> {

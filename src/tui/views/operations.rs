@@ -6,7 +6,7 @@ use crate::{
     lab::{LaboratoryRequest, Snapshot},
     terminal::paint::{Painter, Position, Rect, RemainingArea, cells, join},
     tui::{
-        operations::{self, FILTER_BATCH, RowAreas, RowSource as _},
+        operations::{self, FILTER_BATCH, RowAreas, RowSource as _, RunRows},
         registry::Action,
         ui::{Effect, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
     },
@@ -156,13 +156,11 @@ impl Ui {
 
     /// Goes to the end of the selected operation.
     fn go_to_operation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let OperationsViewState { table, imported, .. } = &mut self.views.operations;
-        let shown = OperationRows::of(imported.as_ref(), snapshot);
-        let index = table.selected(shown.rows());
-        let selected = index.and_then(|index| Some((index, snapshot.operations.operations.get(index)?)));
+        let (table, rows) = (&mut self.views.operations.table, RunRows::of(snapshot));
+        let selected = table.selected(&rows).and_then(|index| Some((index, rows.operation(index)?)));
         let Some((index, operation)) = selected else { return self.refuse_action("no operation is chosen") };
         // Later operations vanish when the run goes back. This one stays selected.
-        table.select(shown.rows(), index);
+        table.select(&rows, index);
         if let Some(node) = operation.coordinator.or(operation.contacts.last().copied()) {
             self.selection.replica = node;
         }
