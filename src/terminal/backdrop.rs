@@ -50,14 +50,17 @@ impl BackgroundQuery {
 mod tests {
     use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
-    use crate::terminal::{backdrop::*, theme::ColourDepth};
+    use crate::terminal::{
+        backdrop::*,
+        theme::{ColourDepth, ThemeKind},
+    };
 
     #[test]
     fn an_answer_counts_until_somebody_touches_a_key() {
         let dark = Theme::new(ThemeKind::Dark, ColourDepth::Indexed);
         let light = InputEvent::Background(ThemeKind::Light);
         let mut backdrop = BackgroundQuery::Asked;
-        assert_eq!(backdrop.theme_after(&light, dark).kind(), ThemeKind::Light);
+        assert_eq!(backdrop.theme_after(&light, dark).kind, ThemeKind::Light);
         let mut backdrop = BackgroundQuery::Asked;
         let key = InputEvent::Key(KeyEvent::new(KeyCode::Char('t'), KeyModifiers::NONE));
         assert_eq!(backdrop.theme_after(&key, dark), dark);

@@ -279,12 +279,11 @@ pub(crate) fn join(parts: impl IntoIterator<Item = impl ToString>, separator: &s
 
 /// Splits text at blanks into lines of at most `width` columns. A longer word is not split.
 pub(crate) fn wrap(text: &str, width: u16) -> Vec<String> {
+    let width = usize::from(width.max(1));
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
         match lines.last_mut() {
-            Some(line) if line.width() + 1 + word.width() <= usize::from(width.max(1)) => {
-                line.extend([" ", word])
-            }
+            Some(line) if line.width() + 1 + word.width() <= width => line.extend([" ", word]),
             _ => lines.push(word.to_owned()),
         }
     }

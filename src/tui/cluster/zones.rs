@@ -315,7 +315,7 @@ mod tests {
             for (from, to) in (0..3).flat_map(|from| (3..6).map(move |to| (from, to))) {
                 let path = super::super::motion::route(&placed, from, to);
                 assert!(path.iter().any(|cell| partitions.contains(cell)), "{from}→{to} at {width}x{height}");
-                let query = path_query(&placed, boxes, (from, to)).expect("both stand");
+                let query = PathQuery::between(&placed, from, to).expect("both stand");
                 assert!(detour(&query, &partitions).is_none(), "{from}→{to} at {width}x{height}: a hole");
             }
         }
