@@ -162,6 +162,11 @@ impl Painter<'_> {
         area.width - width
     }
 
+    /// The same for a text in one colour.
+    pub(crate) fn text_right(&mut self, area: Rect, row: u16, text: &str, role: ColourRole) -> u16 {
+        self.line_right(area, row, &self.span_line(text, role))
+    }
+
     /// Draws one cell, if it lies within the picture.
     pub(crate) fn cell(&mut self, at: Position, symbol: &str, style: Style) {
         if let Some(cell) = self.buffer.cell_mut(at) {
@@ -276,18 +281,13 @@ pub(crate) fn join(parts: impl IntoIterator<Item = impl ToString>, separator: &s
 pub(crate) fn wrap(text: &str, width: u16) -> Vec<String> {
     let width = usize::from(width.max(1));
     let mut lines: Vec<String> = Vec::new();
-    let mut line = String::new();
     for word in text.split_whitespace() {
-        if !line.is_empty() && line.width() + 1 + word.width() > width {
-            lines.push(std::mem::take(&mut line));
+        match lines.last_mut() {
+            Some(line) if line.width() + 1 + word.width() <= width => line.extend([" ", word]),
+            _ => lines.push(word.to_owned()),
         }
-        if !line.is_empty() {
-            line.push(' ');
-        }
-        line.push_str(word);
     }
-    lines.push(line);
-    lines
+    if lines.is_empty() { vec![String::new()] } else { lines }
 }
 
 /// Shortens text to `width` columns: a JSON object to its values first, then with an ellipsis at the end.

@@ -2,7 +2,7 @@
 //! file.
 
 use std::{
-    fs::{self, File, OpenOptions},
+    fs::{self, File},
     io::{ErrorKind, Write},
 };
 
@@ -28,7 +28,7 @@ pub(super) fn screenshot(size: Size, ui: &mut Ui, snapshot: &Snapshot) -> Result
     let said = snapshot.script.said.as_ref().and_then(coach::prompt_text);
     let rows = said.map_or(0, |text| sentence_rows(&text, size.width));
     let buffer = render_for_export(ui, &snapshot.clone().without_future(), size, rows);
-    let picture = svg::svg(&buffer, ui.theme.kind(), &title);
+    let picture = svg::svg(&buffer, ui.theme.kind, &title);
     let stem = format!("laggard-{}-{at}", file_stem(&snapshot.scenario.title));
     let (name, _) = write_new(&stem, "svg", picture.as_bytes())?;
     Ok(format!("saved {name}"))
@@ -127,7 +127,7 @@ fn write_new(stem: &str, ending: &str, bytes: &[u8]) -> Result<(String, File), S
             1 => format!("{stem}.{ending}"),
             number => format!("{stem}-{number}.{ending}"),
         };
-        let written = match OpenOptions::new().write(true).create_new(true).open(&name) {
+        let written = match File::create_new(&name) {
             Ok(mut file) => file.write_all(bytes).map(|()| file).inspect_err(|_| {
                 let _ = fs::remove_file(&name);
             }),

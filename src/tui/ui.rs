@@ -37,7 +37,6 @@ mod question_panel;
 mod selection;
 mod session_editor;
 mod status_area;
-mod stop_condition;
 mod stop_list;
 mod timeline_mark;
 mod value_shapes;
@@ -68,21 +67,20 @@ pub(super) use list_contents::{
     action_entries, branch_entries, glossary_entries, link_entries, palette_entries, preset_entries,
     with_heading,
 };
-pub(super) use list_entry::{ListChoice, ListEntry, PartitionEdit};
+pub(super) use list_entry::{ListChoice, ListEntry};
 pub(super) use message_list::{message_entries, message_fault_entries};
 pub use options::{ClusterLayout, Motion, Toggle, UiOptions};
 pub(super) use overlay::{ListKind, Overlay};
 pub(super) use partition_editor::PartitionEditor;
 pub(super) use prompt::{Prompt, PromptKind};
-pub(super) use prompt_parser::{find_replica, parse_condition};
+pub(super) use prompt_parser::find_replica;
 pub(super) use question_panel::{
     ChoiceKind, QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
 };
 pub(super) use selection::Selection;
-pub(super) use session_editor::{badges, change_session, session_entries};
+pub(super) use session_editor::{badges, session_entries};
 pub(super) use status_area::{StatusArea, StatusLine};
-pub(super) use stop_condition::StopCondition;
-pub(super) use stop_list::{anomaly_stop_entries, stop_entries, track_entries};
+pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request, track_entries};
 pub(super) use timeline_mark::TimelineMark;
 pub(super) use value_shapes::preset_values;
 pub(super) use verdict_list::verdict_entries;

@@ -5,14 +5,14 @@ use std::mem;
 use crate::{
     action::Command,
     base::{KeyId, NodeId},
-    lab::{LaboratoryRequest, Snapshot, TrackedCondition},
+    lab::{LaboratoryRequest, Snapshot},
     sentences::Refusal,
     terminal::{guard::MouseCapture, theme::Theme},
     tui::{
         registry::Action,
         ui::{
-            ActionResult, ClusterLayout, Effect, FilterList, ListChoice, ListKind, Overlay, Prompt,
-            PromptKind, Toggle, Ui, change_session, parse_condition, request_from_key,
+            ActionResult, ClusterLayout, Effect, FilterList, ListChoice, ListKind, Overlay, PromptKind,
+            Toggle, Ui, request_from_key, stop_request,
         },
     },
 };
@@ -117,7 +117,7 @@ impl Ui {
     /// Closes the prompt or list and does what it was for. After a refusal it is open again.
     pub(super) fn accept(&mut self, snapshot: &Snapshot) -> ActionResult {
         match mem::take(&mut self.overlay) {
-            Overlay::Prompt(prompt) => self.accept_prompt(&prompt, snapshot).map_err(|why| {
+            Overlay::Prompt(prompt) => prompt.effects(&self.selection, snapshot).map_err(|why| {
                 self.overlay = Overlay::Prompt(prompt);
                 why.into()
             }),
@@ -129,29 +129,13 @@ impl Ui {
         }
     }
 
-    fn accept_prompt(&self, prompt: &Prompt, snapshot: &Snapshot) -> Result<Vec<Effect>, String> {
-        let action = match prompt.kind {
-            PromptKind::Filter => return Ok(Vec::new()),
-            PromptKind::Until => {
-                let condition = parse_condition(&prompt.text, snapshot)?;
-                return Ok(vec![Effect::Request(LaboratoryRequest::RunUntil(condition, snapshot.focus))]);
-            }
-            PromptKind::Track => {
-                let condition = TrackedCondition::State(parse_condition(&prompt.text, snapshot)?);
-                return Ok(vec![Effect::Request(LaboratoryRequest::Track(Some(condition)))]);
-            }
-            PromptKind::Write => Action::WriteTyped,
-            PromptKind::Read => Action::ReadTyped,
-            PromptKind::Clock => Action::SkewClock,
-            PromptKind::Links => Action::LinkFaults,
-            PromptKind::Knob(_) => Action::Knobs,
-        };
-        Ok(request_from_key(action, prompt.parse(&self.selection, snapshot)?))
-    }
-
     fn choose(&mut self, kind: ListKind, list: FilterList, snapshot: &Snapshot) -> ActionResult {
         let request = |request| vec![Effect::Request(request)];
-        Ok(match list.selected_choice() {
+        let choice = list.selected_choice();
+        if choice.keeps_list_open() {
+            self.overlay = Overlay::Choice(kind, list);
+        }
+        Ok(match choice {
             ListChoice::Action(action) => {
                 if kind == ListKind::Help {
                     self.back_to_question();
@@ -161,42 +145,40 @@ impl Ui {
             ListChoice::Link(action, other) => self.change_link(action, other, snapshot)?,
             ListChoice::Branch(index) => request(LaboratoryRequest::Switch(index)),
             ListChoice::Mark(number) => self.go_to_mark(number, snapshot)?,
-            ListChoice::SessionSetting(index) => {
-                self.overlay = Overlay::Choice(kind, list);
-                let command = change_session(index, &mut self.selection, snapshot)?;
-                command.map_or_else(Vec::new, |it| request_from_key(Action::Session, vec![it]))
+            ListChoice::Session(change) => {
+                let command = Command::SetClient { client: self.selection.client, change };
+                request_from_key(Action::Session, vec![command])
+            }
+            ListChoice::ToggleRouting => {
+                self.selection.is_routed = !self.selection.is_routed;
+                Vec::new()
             }
             ListChoice::Moment(at, node) => {
                 self.selection.replica = node;
                 request(LaboratoryRequest::SeekAnomaly(at))
             }
             ListChoice::HistoryKey(key) => self.go_to_key(key),
-            ListChoice::Until(condition) if kind == ListKind::Track => self.track(condition, snapshot),
-            ListChoice::Until(condition) => self.run_until(condition, snapshot),
-            ListChoice::Message(id) => self.open_message_faults(id, snapshot)?,
-            ListChoice::MessageFault(id, fault) => {
-                self.status.show_when_done(snapshot, "done; space lets time go on, u undoes".into());
-                request_from_key(Action::Messages, vec![Command::Message { id, fault }])
+            ListChoice::Until(it) if kind == ListKind::Track => request(LaboratoryRequest::Track(it)),
+            ListChoice::Until(condition) => request(stop_request(condition)),
+            ListChoice::UntilTyped => {
+                let prompt = if kind == ListKind::Track { PromptKind::Track } else { PromptKind::Until };
+                self.open_prompt(prompt, format!("{} holds ", self.selection.replica_name(snapshot)))
             }
+            ListChoice::Message(id) => self.open_message_faults(id, snapshot)?,
+            ListChoice::Plan(action, plan) => self.execute(action, plan, snapshot),
             ListChoice::Promotion(method) => self.promote_by(method, snapshot),
             ListChoice::Admin(order) => {
                 request_from_key(Action::RepairNow, vec![Command::Admin(self.selection.replica, order)])
             }
-            ListChoice::PartitionEdit(edit) => self.edit_partition(edit, list, snapshot)?,
-            ListChoice::Candidate(chosen) => self.compare_with(&chosen),
+            ListChoice::OtherSide(node) => self.move_to_other_side(node, snapshot),
+            ListChoice::Compare(other, knob) => self.compare_with(other, knob),
             ListChoice::Copy(what, text) => vec![Effect::Copy { what: what.into(), text }],
             ListChoice::Name(name) => vec![Effect::OpenPreset(name)],
             ListChoice::ResumeLesson(lesson, step) => {
                 vec![Effect::OpenPreset(lesson), Effect::Request(LaboratoryRequest::RunScriptTo(step))]
             }
-            ListChoice::Verdict => {
-                self.overlay = Overlay::Choice(kind, list);
-                return Err(Refusal::NothingBroken);
-            }
-            ListChoice::Term(_) | ListChoice::Heading => {
-                self.overlay = Overlay::Choice(kind, list);
-                return Err(Refusal::NoMatch);
-            }
+            ListChoice::Refused(why) => return Err(why),
+            ListChoice::Term(_) | ListChoice::Heading => return Err(Refusal::NoMatch),
             option => self.set_option(&option, snapshot)?,
         })
     }
@@ -209,7 +191,7 @@ impl Ui {
                 Vec::new()
             }
             ListChoice::Layout(layout) => self.set_layout(layout, snapshot)?,
-            ListChoice::Theme(kind) => self.set_theme(Theme::new(kind, self.theme.depth())),
+            ListChoice::Theme(kind) => self.set_theme(Theme::new(kind, self.theme.depth)),
             ListChoice::Motion(motion) => {
                 self.options.motion = motion;
                 self.done(format!("motion {}: {}", motion.name(), motion.doc()))

@@ -1,18 +1,21 @@
 //! A line of a list, and what choosing it means.
 
 use crate::{
-    action::{AdminOrder, MessageFault, PromotionMethod},
-    base::{MessageId, NodeId, PartitionId, RunPosition},
+    action::{AdminOrder, ClientChange, PromotionMethod},
+    base::{MessageId, NodeId, RunPosition},
+    lab::{CompareWith, TrackedCondition},
     scenario::terms::GlossaryTerm,
+    sentences::Refusal,
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
         find::{MatchRank, PRESETS, match_rank},
+        knobs::Knob,
         registry::{self, Action},
-        views::{ComparisonCandidate, View},
+        views::View,
     },
 };
 
-use super::{ClusterLayout, Motion, StopCondition, Toggle};
+use super::{ClusterLayout, CommandPlan, Motion, Toggle};
 
 #[derive(Debug, Clone)]
 pub(crate) struct ListEntry {
@@ -28,26 +31,33 @@ pub(crate) enum ListChoice {
     /// The other end of a link to partition or restore.
     Link(Action, NodeId),
     Branch(usize),
-    /// The index of a setting of the selected client's session.
-    SessionSetting(usize),
+    /// A change of the selected client's session.
+    Session(ClientChange),
+    /// Whether `w` and `r` go to the selected replica or follow the client's route.
+    ToggleRouting,
     /// The index of a key of an imported history.
     HistoryKey(usize),
-    /// A verdict without a moment to go to.
-    Verdict,
+    /// Choosing it only says why it does nothing. The list stays open.
+    Refused(Refusal),
     /// A preset.
     Name(String),
     /// A moment to go to, and the replica to select there.
     Moment(RunPosition, NodeId),
-    Until(StopCondition),
+    /// What the clock runs until, or what the lane under the timeline shows. `None` ends that.
+    Until(Option<TrackedCondition>),
+    /// The same for a value of a replica, which the user types next.
+    UntilTyped,
     /// The number of a marked moment.
     Mark(u8),
     /// A lesson, and the next step of its script when the user left it.
     ResumeLesson(String, usize),
     Message(MessageId),
-    MessageFault(MessageId, MessageFault),
+    /// Commands, as if the key of this action gave them.
+    Plan(Action, CommandPlan),
     Promotion(PromotionMethod),
     Admin(AdminOrder),
-    PartitionEdit(PartitionEdit),
+    /// Puts the replica on the other side in the partition editor.
+    OtherSide(NodeId),
     View(View),
     Layout(ClusterLayout),
     Theme(ThemeKind),
@@ -55,7 +65,8 @@ pub(crate) enum ListChoice {
     Remote(Toggle),
     Mouse(MouseCapture),
     Cast(AsciicastVersion),
-    Candidate(ComparisonCandidate),
+    /// A run to compare with, and the knob in which it differs, if it is a knob.
+    Compare(CompareWith, Option<Knob>),
     /// What is copied, and its text.
     Copy(&'static str, String),
     /// A term of the glossary: choosing it does nothing.
@@ -64,15 +75,11 @@ pub(crate) enum ListChoice {
     Heading,
 }
 
-/// What an entry of the partition editor does.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum PartitionEdit {
-    /// Puts the replica on the other side.
-    Move(NodeId),
-    Partition,
-    /// Drops only the messages from the first side.
-    PartitionOneWay,
-    HealOne(PartitionId),
+impl ListChoice {
+    pub(crate) fn keeps_list_open(&self) -> bool {
+        use ListChoice::{Heading, OtherSide, Refused, Session, Term, ToggleRouting};
+        matches!(self, Session(_) | ToggleRouting | OtherSide(_) | Refused(_) | Term(_) | Heading)
+    }
 }
 
 impl ListEntry {
