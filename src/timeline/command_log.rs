@@ -85,7 +85,7 @@ const MAX_BRANCHED: usize = 2 * MAX_COMMANDS;
 /// line begins at a keyframe.
 const MAX_COMMANDS: usize = 100_000;
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Timeline {
     pub(super) seed: Seed,
     /// Some kilobytes, which need not move with the timeline.

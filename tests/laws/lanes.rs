@@ -39,7 +39,7 @@ fn lane(laboratory: &mut Laboratory) -> ConditionLane {
 
 /// Every change of the condition, from a replay that looks after each step.
 fn replayed_changes(line: &Timeline, condition: &TrackedCondition) -> Vec<(RunPosition, LaneValue)> {
-    let (mut run, mut changes) = (line.copy(None), Vec::new());
+    let (mut run, mut changes) = (line.clone(), Vec::new());
     run.seek(RunPosition::default());
     loop {
         let step = run.position().step;

@@ -78,7 +78,7 @@ impl LuckSurvey {
         let (kind, state) = (anomaly.kind, SurveyState::Running);
         Ok(Self {
             curve: LuckCurve { kind, anomaly_at: anomaly.at, runs, moments: Vec::new(), state },
-            line: CommandReplay::new(line.copy(None)),
+            line: CommandReplay::new(line.clone()),
             first_moments: (start == 0).then_some(None).into_iter().chain([Some(start), Some(end)]).collect(),
             earlier_anomalies: twin.map_or(0, |twin| twin.number),
             last_step: end + (end - start).max(MIN_EXTRA_STEPS),

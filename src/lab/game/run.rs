@@ -21,7 +21,7 @@ pub(super) const PLAYER: &str = "you";
 /// A longer story is cut off, and nobody wins it.
 const MAX_RUN_STEPS: u64 = 200_000;
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct GameRun {
     pub timeline: Timeline,
     pub level: Arc<GameLevel>,
@@ -53,22 +53,6 @@ pub(super) enum StepOutcome {
     Background,
     Happened(UpcomingEvent),
     Over,
-}
-
-impl Clone for GameRun {
-    fn clone(&self) -> Self {
-        Self {
-            timeline: self.timeline.copy(None),
-            level: Arc::clone(&self.level),
-            runner: self.runner.clone(),
-            endings: self.endings.clone(),
-            moves: self.moves.clone(),
-            said: self.said.clone(),
-            passed: self.passed.clone(),
-            owes_event: self.owes_event,
-            steps: self.steps,
-        }
-    }
 }
 
 impl GameRun {

@@ -74,7 +74,7 @@ impl StoryReplay {
         };
         let mut frames: Vec<SimTime> = stops.windows(2).flat_map(between).collect();
         frames.reverse();
-        let mut replay = Self { timeline: run.timeline.copy(None), frames };
+        let mut replay = Self { timeline: run.timeline.clone(), frames };
         replay.advance().then_some(replay)
     }
 
