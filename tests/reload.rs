@@ -80,7 +80,7 @@ fn reload(laboratory: &mut Laboratory, text: &str) -> Snapshot {
 }
 
 fn said(snapshot: &Snapshot) -> Option<&str> {
-    snapshot.script.said.as_ref()?.text()
+    Some(snapshot.script.said.as_ref()?.text())
 }
 
 fn problems(snapshot: &Snapshot) -> &[ReloadProblem] {

@@ -76,9 +76,9 @@ pub enum LessonPrompt {
 
 impl LessonPrompt {
     /// The words without the choices.
-    pub fn text(&self) -> Option<&str> {
+    pub fn text(&self) -> &str {
         let (Self::Text(text) | Self::Question { question: text, .. }) = self;
-        Some(text)
+        text
     }
 }
 

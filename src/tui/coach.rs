@@ -200,10 +200,10 @@ pub(super) fn describe_lost_write(snapshot: &Snapshot, loss: &Loss, width: usize
 }
 
 /// What the preset says to the class, a question with its answers.
-pub(super) fn prompt_text(said: &LessonPrompt) -> Option<String> {
-    let LessonPrompt::Question { choices, .. } = said else { return said.text().map(str::to_owned) };
+pub(super) fn prompt_text(said: &LessonPrompt) -> String {
+    let LessonPrompt::Question { question, choices } = said else { return said.text().to_owned() };
     let choices = choices.iter().map(|choice| format!("{}) {}", choice.letter, choice.text));
-    Some(said.text().map(str::to_owned).into_iter().chain(choices).collect::<Vec<_>>().join("   "))
+    [question.to_string()].into_iter().chain(choices).collect::<Vec<_>>().join("   ")
 }
 
 /// What the preset's script said last, with the key that goes on.
@@ -252,7 +252,7 @@ pub(super) fn narration(ui: &Ui, snapshot: &Snapshot) -> Option<Narration> {
         (LessonPrompt::Text(text), Some((_, false))) => {
             format!("This run went another way. The story says: {text}")
         }
-        (said, _) => said.text()?.to_owned(),
+        (said, _) => said.text().to_owned(),
     };
     let (said, all) = script.prompt_counts;
     let (progress, short) = match &script.upcoming {

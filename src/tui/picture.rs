@@ -33,7 +33,7 @@ pub struct RenderOptions {
 
 impl RenderOptions {
     pub fn prompt_rows(self, said: &LessonPrompt) -> u16 {
-        coach::prompt_text(said).map_or(0, |text| sentence_rows(&text, self.size.width))
+        sentence_rows(&coach::prompt_text(said), self.size.width)
     }
 }
 
@@ -110,9 +110,7 @@ impl<'a> Animation<'a> {
     /// Calls `on_frame` for every picture; gives the duration.
     pub fn play(self, on_frame: impl FnMut(AnimationFrame<'a>)) -> Duration {
         let (from, to) = self.range;
-        let texts = self.report.said.iter();
-        let texts: Vec<_> =
-            texts.filter(|(at, said)| (from..=to).contains(&at.at) && said.text().is_some()).collect();
+        let texts: Vec<_> = self.report.said.iter().filter(|(at, _)| (from..=to).contains(&at.at)).collect();
         let rows = texts.iter().map(|(_, said)| self.options.prompt_rows(said)).max().unwrap_or(0);
         let playback = self.report.timeline.restarted();
         let film_time = Duration::ZERO;
@@ -156,7 +154,7 @@ impl<'a, F: FnMut(AnimationFrame<'a>)> AnimationRenderer<'a, F> {
         let Animation { focus, options, .. } = self.animation;
         let timeline = &self.playback;
         let picture = render_picture(timeline, focus, options, (said, self.rows));
-        let (caption, converged) = (said.and_then(LessonPrompt::text), timeline.simulation().converged());
+        let (caption, converged) = (said.map(LessonPrompt::text), timeline.simulation().converged());
         (self.on_frame)(AnimationFrame { at: self.film_time, picture, caption, converged });
         if let Some(text) = caption {
             let letters = u32::try_from(text.chars().count()).unwrap_or(u32::MAX);

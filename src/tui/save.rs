@@ -25,7 +25,7 @@ use super::{coach, panels::sentence_rows, picture::render_for_export, ui::Ui};
 pub(super) fn screenshot(size: Size, ui: &mut Ui, snapshot: &Snapshot) -> Result<String, String> {
     let at = snapshot.view.position.at;
     let title = format!("laggard: {} at {at}", snapshot.scenario.title);
-    let said = snapshot.script.said.as_ref().and_then(coach::prompt_text);
+    let said = snapshot.script.said.as_ref().map(coach::prompt_text);
     let rows = said.map_or(0, |text| sentence_rows(&text, size.width));
     let buffer = render_for_export(ui, &snapshot.clone().without_future(), size, rows);
     let picture = svg::svg(&buffer, ui.theme.kind(), &title);
@@ -75,7 +75,7 @@ impl ScreenRecording {
     /// Records the bytes that the terminal got, and a marker if the preset says something new.
     pub(super) fn write_frame(&mut self, bytes: &[u8], snapshot: &Snapshot) -> Result<(), String> {
         let at = now() - self.began;
-        let text = snapshot.script.said.as_ref().and_then(|said| said.text()).map(str::to_owned);
+        let text = snapshot.script.said.as_ref().map(|said| said.text().to_owned());
         let mut lines = self.cast.output(at, bytes);
         if let Some(text) = text.as_ref().filter(|_| self.last_marker != text) {
             lines += &self.cast.marker(at, text);

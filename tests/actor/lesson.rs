@@ -320,7 +320,7 @@ async fn an_hour_that_a_script_lets_pass_is_not_sat_through() {
 }
 
 fn said(snapshot: &Snapshot) -> Option<&str> {
-    snapshot.script.said.as_ref().and_then(LessonPrompt::text)
+    snapshot.script.said.as_ref().map(LessonPrompt::text)
 }
 
 /// One press, one thought: what lies between two sentences happens by itself, and can be gone back to.

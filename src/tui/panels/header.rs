@@ -147,7 +147,7 @@ pub(crate) fn sentence_rows(text: &str, width: u16) -> u16 {
 /// The text of the script, or advice on what to try next.
 pub(crate) fn draw_advice(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
     if ui.export.is_some() {
-        let text = snapshot.script.said.as_ref().and_then(coach::prompt_text).unwrap_or_default();
+        let text = snapshot.script.said.as_ref().map(coach::prompt_text).unwrap_or_default();
         if !text.is_empty() {
             draw_sentence(paint, area, text);
         }

@@ -125,8 +125,8 @@ fn a_short_sentence_and_a_question_are_large_even_on_the_projector() {
         let said = stage.snapshot().script.said.clone().expect("a sentence");
         let text = stage.text(80, 24);
         let follows_answer = stage.snapshot().tally.reads > 0;
-        let large = if follows_answer { "friend: blue, stale" } else { said.text().expect("words") };
-        assert!(is_large(&text, large, 80) || is_large(&text, said.text().expect("words"), 80), "{text}");
+        let large = if follows_answer { "friend: blue, stale" } else { said.text() };
+        assert!(is_large(&text, large, 80) || is_large(&text, said.text(), 80), "{text}");
         assert!(["oslo", "lima", "tokyo"].iter().all(|name| text.contains(name)), "{text}");
     }
 }
@@ -140,7 +140,7 @@ fn every_sentence_and_question_of_every_lesson_is_large_on_a_large_screen() {
             stage.keys("n");
             stage.wait_for_script();
             let said = stage.snapshot().script.said.clone();
-            let (text, words) = (stage.text(200, 55), said.as_ref().and_then(LessonPrompt::text));
+            let (text, words) = (stage.text(200, 55), said.as_ref().map(LessonPrompt::text));
             let words = words.expect("a sentence");
             assert!(stage.ui.view != View::Cluster || is_large(&text, words, 200), "{name}: {words}\n{text}");
         }

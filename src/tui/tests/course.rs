@@ -45,7 +45,7 @@ pub(super) fn go_on(stage: &mut Stage, answer: &str) -> Option<String> {
     if let Some((what, holds)) = &snapshot.script.claim_result {
         assert!(holds, "{}: {what} is not so at {:?}", snapshot.scenario.title, snapshot.script.said);
     }
-    snapshot.script.said.as_ref().and_then(LessonPrompt::text).map(str::to_owned)
+    snapshot.script.said.as_ref().map(LessonPrompt::text).map(str::to_owned)
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn one_goes_back_through_a_lesson_and_forth_again() {
     for back in (0..3).rev() {
         stage.keys("N");
         let snapshot = stage.snapshot();
-        assert_eq!(snapshot.script.said.as_ref().and_then(LessonPrompt::text), first[back].as_deref());
+        assert_eq!(snapshot.script.said.as_ref().map(LessonPrompt::text), first[back].as_deref());
     }
 }
 

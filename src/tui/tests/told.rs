@@ -29,7 +29,7 @@ fn tell(stage: &mut Stage) {
 #[track_caller]
 fn tell_until(stage: &mut Stage, words: &str) {
     let said = |snapshot: &Snapshot| {
-        let said = snapshot.script.said.as_ref().and_then(|said| said.text().map(str::to_owned));
+        let said = snapshot.script.said.as_ref().map(|said| said.text().to_owned());
         said.is_some_and(|said| said.contains(words))
     };
     while !said(&stage.snapshot()) {
