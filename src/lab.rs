@@ -74,9 +74,11 @@ pub use laboratory::{
     StaleReadAction,
 };
 pub use link::{LinkError, RunLink};
-pub use narrate::{EventCategory, EventLine, Narrator};
+pub use narrate::{EventCategory, EventLine, Narrator, node_of};
 pub use notification::{Notification, StatusMessage};
-pub use observer_knowledge::{LastKnownState, Observer, ObserverKnowledge, ReplicaReport, ReportKind};
+pub use observer_knowledge::{
+    LastKnownState, Observer, ObserverKnowledge, ReplicaReport, ReportKind, comes_from_replica,
+};
 pub use paused_snapshot::{SnapshotSeries, paused_comparison, paused_snapshot};
 pub use question_outcome::outcome;
 pub use quiescence::why_never;

@@ -17,8 +17,7 @@ use super::words::one_line;
 use crate::{
     action::Command,
     base::{ClientId, MessageId, NodeId, OperationId},
-    lab::{Narrator, Timeline},
-    protocol::sql::SqlError,
+    lab::{Narrator, Timeline, comes_from_replica, node_of},
     scenario::Scenario,
     sentences::{outcome_name, partition_name},
     sim::{DropReason, EventKind, Fact, OperationOutcome},
@@ -157,25 +156,6 @@ impl ShivizLog {
                 }
             }
             EventKind::Answered { op, outcome } => self.record_answer(*op, outcome),
-            EventKind::Stored { node, .. }
-            | EventKind::HeldBack { node, .. }
-            | EventKind::Rejected { node, .. }
-            | EventKind::Discarded { node, .. }
-            | EventKind::Replication { node, .. }
-            | EventKind::Purged { node, .. }
-            | EventKind::HintStored { holder: node, .. }
-            | EventKind::HintDelivered { holder: node, .. }
-            | EventKind::HintExpired { holder: node, .. }
-            | EventKind::LivenessChanged { by: node, .. }
-            | EventKind::NodeFault { node, .. } => {
-                if let Some(text) = line() {
-                    self.add_event(node.index(), &text, None);
-                }
-            }
-            EventKind::Queued { .. }
-            | EventKind::PartitionStarted { .. }
-            | EventKind::PartitionHealed { .. }
-            | EventKind::MessageFault { .. } => {}
             EventKind::ConfigChanged(command) => {
                 if let Command::Join(newcomer) = &**command {
                     self.add_host(&newcomer.name);
@@ -183,6 +163,13 @@ impl ShivizLog {
                     self.add_event(self.hosts.len() - 1, &text, None);
                 } else if let Command::Leave(client) = **command {
                     self.add_event(self.client_host(client), "leaves", None);
+                }
+            }
+            other => {
+                if let Some(node) = node_of(other)
+                    && let Some(text) = line()
+                {
+                    self.add_event(node.index(), &text, None);
                 }
             }
         }
@@ -204,18 +191,8 @@ impl ShivizLog {
             }
             other => outcome_name(other).replace('_', " "),
         };
-        let has_no_sender = matches!(
-            outcome,
-            OperationOutcome::CoordinatorDown
-                | OperationOutcome::NotFresh(_)
-                | OperationOutcome::TimedOut { .. }
-                | OperationOutcome::CoordinatorCrashed
-                | OperationOutcome::Disconnected
-                | OperationOutcome::ClientLeft
-                | OperationOutcome::Sql(SqlError::NoServer)
-        );
         let mut after = None;
-        if !has_no_sender {
+        if comes_from_replica(outcome) && !matches!(outcome, OperationOutcome::NotFresh(_)) {
             let asked = self.take_request_event(op, node);
             let client_name = self.hosts[client].clone();
             after = Some(self.add_event(node.index(), &format!("answers {client_name}: {text}"), asked));

@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::{CommandSource, Timeline};
 use crate::{
     action::{Command, NodeStatus},
-    base::{OperationId, PartitionId, RunPosition, WriteId},
+    base::{NodeId, OperationId, PartitionId, RunPosition, WriteId},
     check::LossReason,
     data::{CausalOrder, Value},
     protocol::{Liveness, primary::ReplicationEvent},
@@ -246,6 +246,28 @@ impl Narrator<'_> {
 fn operation_of(event: &EventKind) -> Option<OperationId> {
     match event {
         Answered { op, .. } | Accepted { op, .. } | Redirected { op, .. } | Deferred { op, .. } => Some(*op),
+        _ => None,
+    }
+}
+
+/// The replica at which the event happened. `None` for events of messages, clients and the whole cluster.
+pub fn node_of(event: &EventKind) -> Option<NodeId> {
+    match event {
+        Accepted { node, .. }
+        | CoordinatorActed { node, .. }
+        | Stored { node, .. }
+        | HeldBack { node, .. }
+        | Rejected { node, .. }
+        | Deferred { node, .. }
+        | Discarded { node, .. }
+        | Replication { node, .. }
+        | Purged { node, .. }
+        | EventKind::NodeFault { node, .. }
+        | Redirected { from: node, .. }
+        | HintStored { holder: node, .. }
+        | HintDelivered { holder: node, .. }
+        | HintExpired { holder: node, .. }
+        | LivenessChanged { by: node, .. } => Some(*node),
         _ => None,
     }
 }

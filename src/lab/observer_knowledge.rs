@@ -121,7 +121,7 @@ fn report_from(operation: &RunOperation, answer: &OperationOutcome, at: SimTime)
 }
 
 /// False if the client gave up without an answer from its replica.
-fn comes_from_replica(answer: &OperationOutcome) -> bool {
+pub fn comes_from_replica(answer: &OperationOutcome) -> bool {
     !matches!(
         answer,
         OperationOutcome::CoordinatorDown

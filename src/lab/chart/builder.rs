@@ -9,7 +9,7 @@ use super::diagram::{
 use crate::{
     action::{MessageFault, NodeFault, NodeStatus},
     base::{KeyId, MessageId, NodeId, OperationId, PartitionId, SimTime},
-    lab::{EventCategory, EventLine, Narrator, Timeline},
+    lab::{EventCategory, EventLine, Narrator, Timeline, node_of},
     sim::{EventKind, Fact, OperationOutcome},
 };
 
@@ -273,26 +273,5 @@ impl DiagramBuilder<'_> {
                 self.add_outage(node, simulation.status(node), SimTime::ZERO, None);
             }
         }
-    }
-}
-
-fn node_of(event: &EventKind) -> Option<NodeId> {
-    match event {
-        EventKind::Accepted { node, .. }
-        | EventKind::CoordinatorActed { node, .. }
-        | EventKind::Stored { node, .. }
-        | EventKind::HeldBack { node, .. }
-        | EventKind::Rejected { node, .. }
-        | EventKind::Deferred { node, .. }
-        | EventKind::Discarded { node, .. }
-        | EventKind::Replication { node, .. }
-        | EventKind::Purged { node, .. }
-        | EventKind::NodeFault { node, .. }
-        | EventKind::Redirected { from: node, .. }
-        | EventKind::HintStored { holder: node, .. }
-        | EventKind::HintDelivered { holder: node, .. }
-        | EventKind::HintExpired { holder: node, .. }
-        | EventKind::LivenessChanged { by: node, .. } => Some(*node),
-        _ => None,
     }
 }
