@@ -124,12 +124,12 @@ pub fn check_goal(scenario: &Scenario, goal: &Goal, seed: Seed) -> Verdict {
     Verdict::from_evidence(mistake, timeline.position())
 }
 
-fn play_solution(goal: &Goal, solved: &Arc<Scenario>, timeline: &mut Timeline) -> Result<(), String> {
+fn play_solution(goal: &Goal, solved: &Scenario, timeline: &mut Timeline) -> Result<(), String> {
     let commands = || goal.solution.iter().filter_map(step_command);
     commands()
         .try_for_each(|command| check_command(solved, command))
         .map_err(|forbidden| format!("its `solution` breaks a rule: {forbidden}"))?;
-    play_to_goal(goal, Arc::clone(solved), timeline).map_err(|missed| match missed {
+    play_to_goal(goal, timeline).map_err(|missed| match missed {
         MissedGoal::TooLong { .. } => "its `solution` takes too long".into(),
         MissedGoal::StepFailed { step, why } => format!("step {} of its `solution` fails: {why}", step + 1),
         MissedGoal::NotReached => "its `solution` does not reach it, so it may be impossible".into(),
@@ -153,16 +153,13 @@ pub(super) enum MissedGoal {
 }
 
 /// Plays the script of `scenario`, then waits. Stops as soon as the goal is reached, as an attempt does.
-pub(super) fn play_to_goal(
-    goal: &Goal,
-    scenario: Arc<Scenario>,
-    timeline: &mut Timeline,
-) -> Result<(), MissedGoal> {
+pub(super) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), MissedGoal> {
     /// In steps of the simulation. A script that is longer cannot be played by hand.
     const MAX_COST: u64 = 1_000_000;
     /// The same for the checks of the goal. Their cost is the teacher's choice, so it may be higher.
     const MAX_GOAL_COST: u64 = 100 * MAX_COST;
-    let (mut runner, mut cost, mut goal_cost) = (ScriptRunner::new(scenario), 0, 0);
+    let mut runner = ScriptRunner::new(Arc::clone(timeline.simulation().scenario()));
+    let (mut cost, mut goal_cost) = (0, 0);
     while !timeline.meets(&goal.reached) {
         match runner.poll(timeline) {
             RunnerPoll::Pending(_) if cost > MAX_COST || goal_cost > MAX_GOAL_COST => {

@@ -14,8 +14,7 @@ use crate::{
 
 use super::{
     AwaitedEvent, CommandSource, LoggedCommand, Narrator, StatusMessage, StepFocus, Timeline, quiescence,
-    step_focus::submitted,
-    step_parts::{has_given, step_command},
+    step_parts::{has_given, step_command, submitted},
 };
 
 /// The limit of a `when` or an `until` without its own.
@@ -313,7 +312,8 @@ impl ScriptRunner {
         self.end_step(timeline.position().at);
         let step = &self.scenario.script[index];
         let judged = judged_choice(step, timeline);
-        let verdicts = if failed.is_none() { verdicts(step, judged.as_ref(), timeline) } else { Vec::new() };
+        let verdicts =
+            if failed.is_none() { verdicts(step, judged.as_deref(), timeline) } else { Vec::new() };
         let said = match &step.action {
             StepAction::Say(text) => Some(LessonPrompt::Text(Arc::clone(text))),
             StepAction::Predict { question, choices } => {
@@ -333,11 +333,7 @@ fn judged_choice(step: &ScriptStep, timeline: &Timeline) -> Option<Arc<str>> {
 }
 
 /// Judges the expected answer of an operation, and the claim of the step.
-fn verdicts(
-    step: &ScriptStep,
-    judged: Option<&Arc<str>>,
-    timeline: &Timeline,
-) -> Vec<(&'static str, Verdict)> {
+fn verdicts(step: &ScriptStep, judged: Option<&str>, timeline: &Timeline) -> Vec<(&'static str, Verdict)> {
     let judge = |condition: &Condition| timeline.judge(condition);
     let mut verdicts = Vec::new();
     if let StepAction::Request { returns: Some(values), .. } = &step.action {
@@ -353,7 +349,7 @@ fn verdicts(
         verdicts.push(("the answer", verdict));
     }
     if let (StepAction::Judge { answer, .. }, Some(judged)) = (&step.action, judged) {
-        let other = (judged != answer).then(|| format!("the run answers {judged}, expected {answer}"));
+        let other = (*judged != **answer).then(|| format!("the run answers {judged}, expected {answer}"));
         verdicts.push(("the answer", Verdict::from_evidence(other, timeline.position())));
     }
     if let Some(claim) = &step.claim {

@@ -1,7 +1,8 @@
 //! The key, client and replica that the screen shows with a step of the script.
 
+use super::step_parts::{is_prompt, simple_conditions, submitted};
 use crate::{
-    action::{ClientOperation, Command, Condition},
+    action::{ClientOperation, Condition},
     base::{ClientId, KeyId, NodeId},
     data::Value,
     scenario::{PresetChange, Scenario, ScriptStep, StepAction},
@@ -55,14 +56,10 @@ impl StepFocus {
                 _ => None,
             });
         }
-        let named = this.claim.iter().chain(awaited).find_map(key_of);
-        Self {
-            step,
-            key: named.or(key),
-            endpoints,
-            comparison,
-            shows_history: is_about_history(script, step),
-        }
+        let key_of = |it: &Condition| if let Condition::Replica { key, .. } = it { Some(*key) } else { None };
+        let named = this.claim.iter().chain(awaited).flat_map(simple_conditions).find_map(key_of);
+        let shows_history = is_about_history(script, step);
+        Self { step, key: named.or(key), endpoints, comparison, shows_history }
     }
 }
 
@@ -89,21 +86,6 @@ fn request(scenario: &Scenario, step: &ScriptStep) -> Option<(KeyId, (ClientId, 
     Some((operation.key, (operation.client, operation.node.or(home)?)))
 }
 
-/// The first key that a condition names.
-fn key_of(condition: &Condition) -> Option<KeyId> {
-    match condition {
-        Condition::Replica { key, .. } => Some(*key),
-        Condition::All(parts) | Condition::Any(parts) => parts.iter().find_map(key_of),
-        Condition::Not(inner) => key_of(inner),
-        _ => None,
-    }
-}
-
-/// True if the step says a sentence or asks a question.
-pub(super) fn is_prompt(step: &ScriptStep) -> bool {
-    step.prompt().is_some()
-}
-
 /// The step that answers the question before the step `after`: its index, its operation and the values that it expects.
 /// It is the first operation with an expected answer, else one that follows the question at once.
 pub(super) fn answering_step(
@@ -118,13 +100,4 @@ pub(super) fn answering_step(
     });
     let expecting = requests.clone().find(|(.., returns)| returns.is_some());
     expecting.or_else(|| requests.find(|(index, ..)| *index == after))
-}
-
-/// The read or write of a step.
-pub(super) fn submitted(step: &ScriptStep) -> Option<&ClientOperation> {
-    match &step.action {
-        StepAction::Do(Command::Submit(operation))
-        | StepAction::Request { command: Command::Submit(operation), .. } => Some(operation),
-        _ => None,
-    }
 }

@@ -2,7 +2,7 @@
 
 use super::{CommandSource, LoggedCommand};
 use crate::{
-    action::{Command, Condition},
+    action::{ClientOperation, Command, Condition},
     scenario::{ScriptStep, StepAction},
 };
 
@@ -30,4 +30,14 @@ pub(super) fn simple_conditions(condition: &Condition) -> Vec<&Condition> {
 /// True if the condition can come true just because time passes.
 pub(super) fn waits_for_time(condition: &Condition) -> bool {
     simple_conditions(condition).iter().any(|it| matches!(it, Condition::Elapsed(_)))
+}
+
+/// The read or write of a step.
+pub(super) fn submitted(step: &ScriptStep) -> Option<&ClientOperation> {
+    if let Command::Submit(operation) = step_command(step)? { Some(operation) } else { None }
+}
+
+/// True if the step says a sentence or asks a question.
+pub(super) fn is_prompt(step: &ScriptStep) -> bool {
+    step.prompt().is_some()
 }

@@ -11,7 +11,7 @@ use crate::{
     terminal::theme::compact_value,
 };
 
-use super::{Snapshot, distinct::distinct, step_focus::submitted};
+use super::{Snapshot, distinct::distinct, step_parts::submitted};
 
 const COLOURS: [&str; 7] = ["green", "red", "yellow", "purple", "orange", "blue", "teal"];
 const WORDS: [&str; 8] = ["jam", "fig", "egg", "ham", "oat", "tea", "rye", "nut"];

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use super::{CommandSource, Timeline, diagnosis::DiagnosisSubject, step_parts::simple_conditions};
+use super::{CommandSource, Timeline, diagnosis::DiagnosisSubject};
 use crate::{
-    action::{Condition, KeyOperation},
+    action::KeyOperation,
     base::{KeyId, NodeId, OperationId},
     check::Anomaly,
 };
@@ -46,9 +46,4 @@ impl ToldRead {
         let anomaly = anomalies.filter(is_own).last().cloned();
         anomaly.map_or_else(|| DiagnosisSubject::at(timeline, self.node, self.key), DiagnosisSubject::Anomaly)
     }
-}
-
-/// True if a claim says something about the last read.
-pub(super) fn judges_read(claim: &Condition) -> bool {
-    simple_conditions(claim).iter().any(|it| matches!(it, Condition::LastRead(_)))
 }

@@ -133,7 +133,7 @@ impl Challenge {
         }
         let scenario = Arc::new(Scenario { script, ..Scenario::clone(&self.scenario) });
         let mut timeline = Timeline::new(Arc::clone(&scenario), seed);
-        play_to_goal(&self.goal, Arc::clone(&scenario), &mut timeline).map_err(|missed| {
+        play_to_goal(&self.goal, &mut timeline).map_err(|missed| {
             let (step, text) = match missed {
                 MissedGoal::TooLong { step } => (Some(step), "this step waits too long".into()),
                 MissedGoal::StepFailed { step, why } => (Some(step), why),

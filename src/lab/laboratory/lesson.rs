@@ -11,7 +11,7 @@ use crate::{
         ClockState, CommandSource, CompareWith, LessonPrompt, LoggedCommand, ScriptView, StatusMessage,
         StepResult, Timeline,
         script::{DEFAULT_LIMIT, RunTarget, RunnerPoll, ScriptPosition},
-        step_focus::is_prompt,
+        step_parts::is_prompt,
     },
     scenario::{ScriptStep, StepAction, StepTiming, file::PhoneAccess},
     sentences::step_text,

@@ -2,11 +2,10 @@
 
 use super::state::{Laboratory, PerformedStep};
 use crate::{
-    action::KeyOperation,
+    action::{Condition, KeyOperation},
     lab::{
         CommandSource, LessonPrompt, ToldRead,
-        step_focus::{is_prompt, submitted},
-        told_read::judges_read,
+        step_parts::{is_prompt, simple_conditions, submitted},
     },
     scenario::StepAction,
 };
@@ -32,9 +31,10 @@ impl Laboratory {
         let is_answer =
             |it: &&PerformedStep| matches!(step(it).action, StepAction::Request { returns: Some(_), .. });
         let Some(answer) = recent().find(is_answer) else {
-            let mut claims =
-                recent().chain([sentence]).filter_map(|performed| step(performed).claim.as_ref());
-            let last = self.timeline.ledger().last_read.as_ref().filter(|_| claims.any(judges_read))?;
+            let claims = recent().chain([sentence]).filter_map(|performed| step(performed).claim.as_ref());
+            let judges_read =
+                claims.flat_map(simple_conditions).any(|it| matches!(it, Condition::LastRead(_)));
+            let last = self.timeline.ledger().last_read.as_ref().filter(|_| judges_read)?;
             return ToldRead::of(&self.timeline, last.op);
         };
         let client = submitted(step(answer))?.client;

@@ -13,7 +13,9 @@ use crate::{
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     scenario::{
         Scenario,
-        file::{self, Literal, OffKeyword, PartitionConfig, SettingsStep, SignedDuration, StepConfig},
+        file::{
+            self, Literal, OffKeyword, PartitionConfig, SettingsStep, SignedDuration, StepConfig, WriteStep,
+        },
     },
 };
 
@@ -137,18 +139,8 @@ impl<'a> ScriptEncoder<'a> {
                     timeout: Some(wait.timeout),
                 });
                 let (value, stamp) = (literal(&value)?, stamp.map(|stamp| SignedDuration(stamp.time)));
-                let write = file::WriteStep {
-                    by,
-                    at,
-                    key,
-                    value,
-                    level,
-                    stamp,
-                    wait,
-                    if_absent,
-                    if_version,
-                    context,
-                };
+                let write =
+                    WriteStep { by, at, key, value, level, stamp, wait, if_absent, if_version, context };
                 step.write = Some(write);
             }
             KeyOperation::Update(CrdtUpdate::Increment(amount)) => {
