@@ -12,8 +12,9 @@ mod read;
 mod recording;
 mod transaction;
 
+pub use edn::parse_value;
 pub use place::HistoryParseError;
-pub use read::{build_history, parse_value, read};
+pub use read::{build_history, read};
 pub use recording::{HistoryFormat, MAX_BYTES, MAX_DIGITS, MAX_EVENTS, MAX_NESTING, RecordedHistory};
 
 #[cfg(test)]

@@ -6,8 +6,8 @@ mod reader;
 
 use super::{
     HistoryFormat, RecordedHistory,
-    pair::{EventPairing, HistoryEvent, HistoryEventKind},
-    place::{LineColumn, ParseResult, quoted},
+    pair::{EventPairing, HistoryEvent, parse_phase},
+    place::{Cursor, LineColumn, ParseResult, quoted},
     transaction::refuse_transaction,
 };
 use crate::check::history::HistoryValue;
@@ -18,16 +18,16 @@ const FORMAT_HELP: &str = "an event is {:process 0, :type :invoke, :f :read, :va
 pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
     let mut pairing = EventPairing::default();
     let mut skipped = 0;
-    let mut reader = EdnReader::new(text);
+    let mut reader = EdnReader::new(Cursor::new(text));
     let opened = reader.open_history();
     loop {
         reader.skip()?;
-        let position = reader.cursor.position();
+        let position = reader.cursor.position;
         if opened.is_some() && reader.close_history() {
             reader.skip()?;
             if !reader.cursor.is_at_end() {
                 let message = "something follows the end of the history";
-                return Err(reader.cursor.position().error(message, "a file holds one history"));
+                return Err(reader.cursor.position.error(message, "a file holds one history"));
             }
             break;
         }
@@ -44,14 +44,6 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
         }
     }
     Ok(RecordedHistory { operations: pairing.finish(), format: HistoryFormat::Edn, skipped })
-}
-
-/// The value if `text` is exactly one.
-pub(super) fn parse_value(text: &str) -> Option<HistoryValue> {
-    let mut reader = EdnReader::new(text);
-    let value = reader.next_form().ok()??;
-    reader.skip().ok()?;
-    reader.cursor.is_at_end().then_some(value)
 }
 
 /// The name of a client's process: a number or a text. Keywords, as `:nemesis`, are no clients.
@@ -122,7 +114,7 @@ impl EdnFields {
             let message = format!("a process is a number or a name, and this is {}", quoted(&process));
             return Err(position.error(message, FORMAT_HELP));
         };
-        let Some(kind) = kind.name().and_then(HistoryEventKind::from_name) else {
+        let Some(kind) = kind.name().and_then(parse_phase) else {
             let message = format!("no event has the type {}", quoted(&kind));
             return Err(position.error(message, "the types are :invoke, :ok, :fail and :info"));
         };
@@ -133,5 +125,14 @@ impl EdnFields {
         let function = function.to_owned();
         let Self { key, value, index, .. } = self;
         Ok(Some(HistoryEvent { position, process, kind, function, key, value, index }))
+    }
+}
+
+/// A value on the command line: EDN if `text` is exactly one form, or else the text itself.
+pub fn parse_value(text: &str) -> HistoryValue {
+    let mut reader = EdnReader::new(Cursor::new(text));
+    match reader.next_form() {
+        Ok(Some(value)) if reader.skip().is_ok() && reader.cursor.is_at_end() => value,
+        _ => HistoryValue::text(text),
     }
 }

@@ -13,11 +13,12 @@
 use super::{
     HistoryFormat, RecordedHistory,
     edn::EdnReader,
-    pair::{EventPairing, HistoryEvent, HistoryEventKind},
+    pair::{EventPairing, HistoryEvent, parse_phase},
     place::{Cursor, LineColumn, ParseResult},
     transaction::refuse_transaction,
 };
 use crate::check::history::HistoryValue;
+use crate::check::run_history::Phase;
 
 const FORMAT_HELP: &str = "the line ends with `0 :invoke :write 3`; is it cut?";
 
@@ -39,11 +40,11 @@ pub(super) fn has_operation(line: &str) -> bool {
 }
 
 /// Finds the first process that is followed by a type, and the byte after that; `None` if the process is no client.
-fn find_event(line: &str) -> Option<(&str, HistoryEventKind, usize)> {
+fn find_event(line: &str) -> Option<(&str, Phase, usize)> {
     let found = line.match_indices(':').find_map(|(colon, _)| {
         let before = line[..colon].trim_end();
         let word = line[colon + 1..].split(char::is_whitespace).next()?;
-        let kind = HistoryEventKind::from_name(word).filter(|_| before.len() < colon)?;
+        let kind = parse_phase(word).filter(|_| before.len() < colon)?;
         let process = before.rsplit(char::is_whitespace).next()?;
         let is_number = !process.is_empty() && process.bytes().all(|byte| byte.is_ascii_digit());
         (is_number || process.starts_with(':')).then_some((process, kind, colon + 1 + word.len()))
@@ -55,7 +56,7 @@ fn find_event(line: &str) -> Option<(&str, HistoryEventKind, usize)> {
 fn parse_event(number: usize, line: &str) -> ParseResult<Option<HistoryEvent>> {
     let Some((process, kind, function_start)) = find_event(line) else { return Ok(None) };
     let position = LineColumn { line: number, column: 1 };
-    let mut reader = EdnReader::at(Cursor::in_line(line, function_start, number));
+    let mut reader = EdnReader::new(Cursor::in_line(line, function_start, number));
     let function = match reader.next_form()? {
         Some(HistoryValue::Symbol(function)) if function.starts_with(':') => function[1..].to_owned(),
         // A transaction may have nil, or nothing, in place of its operation.

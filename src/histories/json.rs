@@ -8,11 +8,12 @@ use serde_json::{Deserializer, Map, Value};
 use super::{
     HistoryFormat, MAX_EVENTS, RecordedHistory,
     edn::client_process,
-    pair::{EventPairing, HistoryEvent, HistoryEventKind},
+    pair::{EventPairing, HistoryEvent, parse_phase},
     place::{Cursor, HistoryParseError, LineColumn, ParseResult, quoted},
     transaction::refuse_transaction,
 };
 use crate::check::history::{HistoryOutcome, HistoryValue, RecordedOperation, SourceLines};
+use crate::check::run_history::Phase;
 
 const FORMAT_HELP: &str = r#"an event is {"process": 0, "type": "invoke", "f": "read", "value": null}, an operation {"process": 0, "f": "write", "value": 3, "start": 0, "end": 10}"#;
 
@@ -67,7 +68,7 @@ impl<'a> JsonReader<'a> {
     pub(super) fn new(text: &'a str) -> Self {
         let mut reader = Self { cursor: Cursor::new(text), array: None, is_first: true };
         reader.skip_blanks();
-        let position = reader.cursor.position();
+        let position = reader.cursor.position;
         reader.array = reader.cursor.skip_char('[').then_some(position);
         reader
     }
@@ -85,7 +86,7 @@ impl<'a> JsonReader<'a> {
                 if self.cursor.is_at_end() {
                     return Ok(None);
                 }
-                let position = self.cursor.position();
+                let position = self.cursor.position;
                 return Err(position.error("something follows the array", "a file holds one history"));
             }
             if self.cursor.is_at_end() {
@@ -93,14 +94,14 @@ impl<'a> JsonReader<'a> {
                 return Err(array.error(message, "the file is cut: end it with ] or get the rest"));
             }
             if !self.is_first && !self.cursor.skip_char(',') {
-                return Err(self.cursor.position().error("a comma is missing here", FORMAT_HELP));
+                return Err(self.cursor.position.error("a comma is missing here", FORMAT_HELP));
             }
             self.skip_blanks();
         } else if self.cursor.is_at_end() {
             return Ok(None);
         }
         self.is_first = false;
-        let position = self.cursor.position();
+        let position = self.cursor.position;
         let mut values = Deserializer::from_str(self.cursor.rest()).into_iter::<Value>();
         match values.next() {
             Some(Ok(Value::Object(object))) => {
@@ -166,7 +167,7 @@ impl JsonFields {
 
     fn event(&self, process: String) -> ParseResult<HistoryEvent> {
         let kind = self.name("type")?;
-        let kind = HistoryEventKind::from_name(&kind).ok_or_else(|| {
+        let kind = parse_phase(&kind).ok_or_else(|| {
             let message = format!("no event has the type {}", quoted(&kind));
             self.position.error(message, r#"the types are "invoke", "ok", "fail" and "info""#)
         })?;
@@ -194,8 +195,8 @@ impl JsonFields {
             return Err(self.error("this operation ends before it starts"));
         }
         let outcome = match self.object.get("type") {
-            Some(_) => match HistoryEventKind::from_name(&self.name("type")?) {
-                Some(HistoryEventKind::Return(outcome)) => outcome,
+            Some(_) => match parse_phase(&self.name("type")?) {
+                Some(Phase::Return(outcome)) => outcome,
                 _ => return Err(self.error(r#"a whole operation has the type "ok", "fail" or "info""#)),
             },
             None => end.map_or(HistoryOutcome::Unknown, |_| HistoryOutcome::Ok),

@@ -8,19 +8,14 @@ use super::{
     recording::MAX_EVENTS,
 };
 use crate::check::history::{HistoryOutcome, HistoryValue, RecordedOperation, SourceLines};
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum HistoryEventKind {
-    Invoke,
-    Return(HistoryOutcome),
-}
+use crate::check::run_history::Phase;
 
 /// One line of a history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct HistoryEvent {
     pub(super) position: LineColumn,
     pub(super) process: String,
-    pub(super) kind: HistoryEventKind,
+    pub(super) kind: Phase,
     pub(super) function: String,
     pub(super) key: Option<HistoryValue>,
     pub(super) value: HistoryValue,
@@ -36,16 +31,14 @@ pub(super) struct EventPairing {
     last_index: Option<i64>,
 }
 
-impl HistoryEventKind {
-    /// `invoke`, `ok`, `fail` or `info`.
-    pub(super) fn from_name(name: &str) -> Option<Self> {
-        match name {
-            "invoke" => Some(Self::Invoke),
-            "ok" => Some(Self::Return(HistoryOutcome::Ok)),
-            "fail" => Some(Self::Return(HistoryOutcome::Fail)),
-            "info" => Some(Self::Return(HistoryOutcome::Unknown)),
-            _ => None,
-        }
+/// `invoke`, `ok`, `fail` or `info`.
+pub(super) fn parse_phase(name: &str) -> Option<Phase> {
+    match name {
+        "invoke" => Some(Phase::Invoke),
+        "ok" => Some(Phase::Return(HistoryOutcome::Ok)),
+        "fail" => Some(Phase::Return(HistoryOutcome::Fail)),
+        "info" => Some(Phase::Return(HistoryOutcome::Unknown)),
+        _ => None,
     }
 }
 
@@ -65,8 +58,8 @@ impl EventPairing {
         }
         self.last_index = event.index.or(self.last_index);
         match event.kind {
-            HistoryEventKind::Invoke => self.invoke(event),
-            HistoryEventKind::Return(outcome) => self.complete(event, outcome),
+            Phase::Invoke => self.invoke(event),
+            Phase::Return(outcome) => self.complete(event, outcome),
         }
     }
 

@@ -47,7 +47,7 @@ pub(super) fn quoted(text: &(impl Display + ?Sized)) -> String {
 pub(super) struct Cursor<'a> {
     text: &'a str,
     offset: usize,
-    position: LineColumn,
+    pub(super) position: LineColumn,
 }
 
 impl<'a> Cursor<'a> {
@@ -60,10 +60,6 @@ impl<'a> Cursor<'a> {
         let mut cursor = Self { text, offset: 0, position: LineColumn { line, column: 1 } };
         cursor.advance(at);
         cursor
-    }
-
-    pub(super) fn position(&self) -> LineColumn {
-        self.position
     }
 
     /// The text from the cursor on.
@@ -112,12 +108,12 @@ mod tests {
         let mut cursor = Cursor::new("é{}\r\n\u{1f4a1} x");
         let mut places = Vec::new();
         while let Some(c) = cursor.peek() {
-            places.push((cursor.position().line, cursor.position().column));
+            places.push((cursor.position.line, cursor.position.column));
             assert_eq!(cursor.advance(c.len_utf8()), c.to_string());
         }
         assert_eq!(places, [(1, 1), (1, 2), (1, 3), (1, 4), (1, 5), (2, 1), (2, 2), (2, 3)]);
         assert!(cursor.is_at_end());
         let within = Cursor::in_line("é 0 :ok", 3, 7);
-        assert_eq!((within.position(), within.rest()), (LineColumn { line: 7, column: 3 }, "0 :ok"));
+        assert_eq!((within.position, within.rest()), (LineColumn { line: 7, column: 3 }, "0 :ok"));
     }
 }

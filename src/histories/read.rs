@@ -1,6 +1,6 @@
 //! Reads a file as a history, in the given format or in the one that its text suggests.
 
-use crate::check::history::{History, HistoryValue, InitialState, ObjectModel};
+use crate::check::history::{History, InitialState, ObjectModel};
 
 use super::{
     place::{LineColumn, ParseResult},
@@ -37,11 +37,6 @@ pub fn build_history(
     History::new(model, initial, recording.operations).map_err(|error| {
         LineColumn { line: error.lines.invoked, column: 1 }.error(error.message, &error.help)
     })
-}
-
-/// A value on the command line: EDN, or else the text itself.
-pub fn parse_value(text: &str) -> HistoryValue {
-    super::edn::parse_value(text).unwrap_or_else(|| HistoryValue::text(text))
 }
 
 /// The bytes as text; the error names the first line that is none.

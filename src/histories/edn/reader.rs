@@ -15,11 +15,7 @@ pub(in super::super) struct EdnReader<'a> {
 }
 
 impl<'a> EdnReader<'a> {
-    pub(in super::super) fn new(text: &'a str) -> Self {
-        Self::at(Cursor::new(text))
-    }
-
-    pub(in super::super) fn at(cursor: Cursor<'a>) -> Self {
+    pub(in super::super) fn new(cursor: Cursor<'a>) -> Self {
         Self { cursor, depth: 0 }
     }
 
@@ -57,7 +53,7 @@ impl<'a> EdnReader<'a> {
         if !inside.is_empty() && !inside.starts_with(['{', '#', '[', '(', ']', ')', ';']) {
             return None;
         }
-        let position = self.cursor.position();
+        let position = self.cursor.position;
         self.bump();
         Some(position)
     }
@@ -77,10 +73,10 @@ impl<'a> EdnReader<'a> {
         if self.depth > MAX_NESTING {
             let message = format!("brackets nest more than {MAX_NESTING} deep here");
             let help = "no value of a history is that deep: is the file what it should be?";
-            return Err(self.cursor.position().error(message, help));
+            return Err(self.cursor.position.error(message, help));
         }
         self.skip()?;
-        let form = self.form_at(self.cursor.position());
+        let form = self.form_at(self.cursor.position);
         self.depth -= 1;
         form
     }
@@ -187,7 +183,7 @@ impl<'a> EdnReader<'a> {
         self.bump();
         let mut text = String::new();
         loop {
-            let escape = self.cursor.position();
+            let escape = self.cursor.position;
             match self.bump() {
                 None => {
                     let message = "the file ends inside the text that begins here";
