@@ -159,13 +159,8 @@ impl Classroom {
         self.0.subscribe()
     }
 
-    /// Adds a participant, identified by a secret `token` from then on. Returns the full name.
-    pub fn join(&self, name: &str, token: &str) -> Result<Arc<str>, JoinError> {
-        self.join_from(None, name, token)
-    }
-
-    /// As [`Self::join`], for a phone at this address.
-    pub fn join_from(&self, address: Option<IpAddr>, name: &str, token: &str) -> Result<Arc<str>, JoinError> {
+    /// Adds a participant at this address, identified by a secret `token` from then on. Returns the full name.
+    pub fn join(&self, address: Option<IpAddr>, name: &str, token: &str) -> Result<Arc<str>, JoinError> {
         let name = normalize_name(name).ok_or(JoinError::NoName)?;
         let mut joined = Err(JoinError::Full);
         self.change(|class| {
@@ -425,7 +420,7 @@ mod tests {
         let mut next = 0;
         let mut join = |name| {
             next += 1;
-            class.join(name, &next.to_string()).map(|name| name.to_string())
+            class.join(None, name, &next.to_string()).map(|name| name.to_string())
         };
         assert_eq!(join(" Anna  Maria "), Ok("@Anna-Maria".into()));
         assert_eq!(join("@O'Brien\u{202e}"), Ok("@OBrien".into()));
@@ -438,7 +433,7 @@ mod tests {
     fn a_vote_can_be_changed_until_the_answer_and_counts_only_while_its_voter_is_there() {
         let class = Classroom::default();
         for name in ["ada", "ben", "cyn"] {
-            class.join(name, name).expect("a place");
+            class.join(None, name, name).expect("a place");
         }
         assert!(!class.vote("ada", 0), "nothing is asked");
         let choice = |letter| PredictionChoice { letter, text: "blue".into() };
@@ -468,7 +463,7 @@ mod tests {
             follower.mark_unchanged();
             has_news
         };
-        class.join("ada", "secret").expect("a place");
+        class.join(None, "ada", "secret").expect("a place");
         assert!(has_news());
         class.take_out("@ben");
         class.withdraw();

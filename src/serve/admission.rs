@@ -39,7 +39,7 @@ pub(crate) async fn join(
     token: &str,
 ) -> HttpResult<Arc<str>> {
     let _turn = make_room(service, address, PlaceKind::Participant).await?;
-    let name = service.class.join_from(address.0, name, token)?;
+    let name = service.class.join(address.0, name, token)?;
     service.place_limits().begin(token);
     Ok(name)
 }
@@ -134,7 +134,7 @@ async fn make_room(
     let class = service.class.state();
     // A client may have left since the last snapshot.
     let is_full =
-        class.is_full(&service.snapshot().view) && class.is_full(&service.fresh_snapshot().await.view);
+        class.is_full(&service.snapshot().view) && class.is_full(&service.handle.fresh_snapshot().await.view);
     let room = if is_full { ClusterRoom::Full } else { ClusterRoom::Free };
     let displaced = service.place_limits().make_room(&class, (address.0, kind), room)?;
     if let Some(place) = displaced {
@@ -153,7 +153,7 @@ async fn end_place(service: &ClusterService, place: ClassPlace<'_>) {
         PlaceKind::Session => {
             service.class.end_session(place.name);
             // Its first request may still be on its way to the cluster.
-            if let Some(client) = client_named(&service.fresh_snapshot().await.view, place.name) {
+            if let Some(client) = client_named(&service.handle.fresh_snapshot().await.view, place.name) {
                 service.dismiss(client, place.address, PlaceKind::Session).await;
             }
         }
@@ -223,7 +223,7 @@ mod tests {
         ask("/kv/user123.profile", "laggard-session", "new").await;
         assert_eq!(places_after(0).await, ["session1", "@ada", "@ben"]);
         assert_eq!(places_after(1).await, ["@ada", "@ben"]);
-        assert_eq!(client_named(&service.fresh_snapshot().await.view, "session1"), None);
+        assert_eq!(client_named(&service.handle.fresh_snapshot().await.view, "session1"), None);
         assert_eq!(places_after(3).await, ["@ada"]);
         drop(page);
         assert!(places_after(4).await.is_empty());

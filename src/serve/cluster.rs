@@ -60,7 +60,7 @@ struct ReplicaSummary<'a> {
 }
 
 pub(super) async fn state(service: ServiceState) -> Response {
-    let snapshot = service.fresh_snapshot().await;
+    let snapshot = service.handle.fresh_snapshot().await;
     axum::Json(summarize(&snapshot)).into_response()
 }
 
@@ -90,11 +90,7 @@ fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
 }
 
 /// Runs a step of a preset: the path is its name, the body what a preset has behind the colon.
-pub(super) async fn apply_step(
-    service: ServiceState,
-    uri: Uri,
-    body: Result<String, StringRejection>,
-) -> HttpResult {
+pub(super) async fn apply_step(service: ServiceState, uri: Uri, body: TextBody) -> HttpResult {
     let step_name = uri.path().trim_start_matches('/');
     let body = body.map_err(|error| body_error(error.status()))?;
     // JSON has escapes that the YAML of presets does not know.
@@ -119,7 +115,7 @@ pub(super) async fn apply_step(
 }
 
 /// Advances the clock of `laggard serve --when-asked`. The body is a duration as presets write it: `5s`.
-pub(super) async fn wait(service: ServiceState, body: Result<String, StringRejection>) -> HttpResult {
+pub(super) async fn wait(service: ServiceState, body: TextBody) -> HttpResult {
     let body = body.map_err(|error| body_error(error.status()))?;
     let span = serde_yaml::from_str::<SimDuration>(body.trim()).ok().filter(|span| *span <= MAX_WAIT);
     let advice = format!("Send a number with its unit, at most {MAX_WAIT}: 500ms, 5s, 2min.");
@@ -134,6 +130,9 @@ pub(super) async fn wait(service: ServiceState, body: Result<String, StringRejec
 
 /// Other requests wait meanwhile.
 const MAX_WAIT: SimDuration = SimDuration::secs(3_600);
+
+/// The body of a request, or why it is no text.
+type TextBody = Result<String, StringRejection>;
 
 /// Reads the step `step_name: body` as part of the running preset. A `set` may give several commands.
 fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Vec<Command>> {

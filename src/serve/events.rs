@@ -18,7 +18,7 @@ const KEEP_ALIVE: &[u8] = b":\n\n";
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(15);
 
 pub(super) async fn events(service: ServiceState, headers: HeaderMap) -> Response {
-    let snapshot = service.fresh_snapshot().await;
+    let snapshot = service.handle.fresh_snapshot().await;
     let batches = service.events.subscribe();
     let last = headers.get("last-event-id").and_then(|id| id.to_str().ok()?.parse().ok());
     let last = last.unwrap_or(snapshot.view.position.step);

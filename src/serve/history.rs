@@ -34,7 +34,7 @@ pub(super) async fn history(
     })?;
     // A long session takes time and memory.
     let _turn = service.replay_lock.lock().await;
-    let snapshot = service.fresh_snapshot().await;
+    let snapshot = service.handle.fresh_snapshot().await;
     let replay = move || ExportedRun::from_snapshot(&snapshot, format)?.text(format, key.as_deref());
     let text = spawn_blocking(replay).await.map_err(|_| {
         let detail = "The session could not be run again.";

@@ -12,7 +12,7 @@ use crate::{base::SimDuration, lab::Snapshot, sim::NodeStatus};
 
 pub(super) async fn metrics(service: ServiceState) -> Response {
     let content_type = [(header::CONTENT_TYPE, "text/plain; version=0.0.4")];
-    let snapshot = service.fresh_snapshot().await;
+    let snapshot = service.handle.fresh_snapshot().await;
     let shown = snapshot.key_or_focus(&service.class.state().screen.key);
     (content_type, metrics_text(&snapshot.with_focus(shown))).into_response()
 }

@@ -232,7 +232,7 @@ mod tests {
     impl TestClass {
         fn join(&mut self, host: u8, phones: Range<usize>) {
             for phone in phones.map(|phone| phone.to_string()) {
-                self.class.join_from(Some(address(host)), &phone, &phone).expect("a place");
+                self.class.join(Some(address(host)), &phone, &phone).expect("a place");
                 self.limits.begin(&phone);
             }
         }

@@ -130,7 +130,7 @@ impl KeyRequest {
         }
         let Some(text) = self.headers.get(CONTEXT) else { return Ok(self.context.causal_context()) };
         // An older snapshot may lack writes that the client has seen.
-        context::parse_context(text, &self.resource.key, &*self.service.fresh_snapshot().await)
+        context::parse_context(text, &self.resource.key, &*self.service.handle.fresh_snapshot().await)
     }
 
     /// The condition in `If-Match` or `If-None-Match`. An error if no leader can judge it.

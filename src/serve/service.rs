@@ -36,7 +36,7 @@ use crate::{
         phones::{copy_operations::CopyOperations, identity::find_participant},
     },
     lab::{
-        ActorHandle, CallError, CallerKind, ClockMode, CommandSource, CopyCall, CopyOperation, ExternalCall,
+        ActorHandle, CallError, CallerKind, ClockMode, CommandSource, CopyCall, ExternalCall,
         PausedClockPolicy, Snapshot,
     },
     scenario::{limits::MAX_KEY_LENGTH, problem::nearest},
@@ -84,7 +84,7 @@ pub(crate) struct RequestContext {
     level: Option<ConsistencyLevel>,
     /// Real time that the caller waits, also for a paused clock.
     max_wait: Option<Duration>,
-    source: CommandSource,
+    cause: CommandSource,
     caller: Caller,
 }
 
@@ -132,11 +132,6 @@ impl ClusterService {
         self.place_limits.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A snapshot that includes every operation answered so far.
-    pub(super) async fn fresh_snapshot(&self) -> Arc<Snapshot> {
-        self.handle.fresh_snapshot().await
-    }
-
     /// The snapshot on the screen. It may lack the last operations and keys, but has all clients.
     pub(crate) fn snapshot(&self) -> Arc<Snapshot> {
         Arc::clone(&self.handle.snapshots.borrow())
@@ -144,7 +139,7 @@ impl ClusterService {
 
     pub(super) async fn has_key(&self, key: &str) -> bool {
         let is_in = |snapshot: &Snapshot| snapshot.view.keys.iter().any(|known| **known == *key);
-        is_in(&self.snapshot()) || is_in(&*self.fresh_snapshot().await)
+        is_in(&self.snapshot()) || is_in(&*self.handle.fresh_snapshot().await)
     }
 
     pub(crate) async fn run_operation(
@@ -157,7 +152,7 @@ impl ClusterService {
             let detail = format!("A key has at most {MAX_KEY_LENGTH} characters, and no control characters.");
             return Err(HttpError::bad_request(detail, "Take another name."));
         }
-        let RequestContext { client, participant, address, at, level, max_wait, source, caller } =
+        let RequestContext { client, participant, address, at, level, max_wait, cause, caller } =
             request.clone();
         let operation = action.kind();
         if let Some(level) = level {
@@ -170,7 +165,7 @@ impl ClusterService {
         if let Some(operation) =
             story::operation_for_copy(caller, (key, &action), access, &self.class.state())?
         {
-            return self.run_in_copy(request, operation).await;
+            return self.run_in_copy(CopyCall { operation, at, level }).await;
         }
         let is_new_key = || !self.snapshot().view.keys.iter().any(|known| **known == *key);
         if address.is_some() && operation == OperationKind::Write && is_new_key() {
@@ -184,17 +179,9 @@ impl ClusterService {
             // The owner of a phone sees that the clock is paused.
             ClockMode::WallClock => PausedClockPolicy::Wait,
         };
-        let call = self.handle.call(ExternalCall {
-            client,
-            participant,
-            at,
-            key: key.into(),
-            action,
-            level,
-            when_paused,
-            cause: source,
-            caller: caller.kind,
-        });
+        let (key, caller) = (key.into(), caller.kind);
+        let call = ExternalCall { client, participant, at, key, action, level, when_paused, cause, caller };
+        let call = self.handle.call(call);
         let operation = match max_wait {
             Some(time) => {
                 let mut snapshots = self.handle.snapshots.clone();
@@ -208,12 +195,8 @@ impl ClusterService {
         Ok(CompletedOperation { operation, headers, place: OperationPlace::Run })
     }
 
-    async fn run_in_copy(
-        &self,
-        request: &RequestContext,
-        asked: CopyOperation,
-    ) -> HttpResult<CompletedOperation> {
-        let call = CopyCall { operation: asked.clone(), at: request.at, level: request.level };
+    async fn run_in_copy(&self, call: CopyCall) -> HttpResult<CompletedOperation> {
+        let asked = call.operation.clone();
         let operation = self.handle.call_copy(call).await?;
         let headers = answer::copy_headers(&operation, &self.snapshot())?;
         story::keep_write(asked, &self.class);
@@ -277,7 +260,7 @@ impl ClusterService {
             at: options.at.as_deref().map(|name| parse_replica(name, replicas())).transpose()?,
             level: options.level.as_deref().map(parse_level).transpose()?,
             max_wait: wait_preference(&parts.headers),
-            source: self.command_source(source),
+            cause: self.command_source(source),
         })
     }
 

@@ -212,7 +212,7 @@ pub(crate) async fn follow(
         if last_sent.replace(version) == Some(version) {
             return None;
         }
-        let state = phone_state(&class, participant, &service.snapshot(), &service.copy_operations);
+        let state = phone_state(&class, participant, &service);
         Some(Ok(Event::default().data(state.to_string())))
     });
     Sse::new(states).keep_alive(KeepAlive::default())

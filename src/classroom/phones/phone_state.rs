@@ -12,7 +12,7 @@ use crate::{
     data::ValueKind,
     lab::{Snapshot, offers},
     scenario::file::PhoneAccess,
-    serve::answer,
+    serve::{answer, service::ClusterService},
     sim::OperationOutcome,
     terminal::theme::compact_value,
 };
@@ -26,9 +26,9 @@ const MAX_SEARCHED: usize = 2_000;
 pub(super) fn phone_state(
     class: &ClassState,
     participant: Option<&Participant>,
-    snapshot: &Snapshot,
-    copied: &CopyOperations,
+    service: &ClusterService,
 ) -> Json {
+    let (snapshot, copied) = (&*service.snapshot(), &service.copy_operations);
     let (key, is_story) =
         (snapshot.key_or_focus(&class.screen.key), snapshot.script.phones == PhoneAccess::OwnKey);
     let offers: Vec<String> = match snapshot.view.settings.kind(key) {

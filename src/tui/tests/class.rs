@@ -26,7 +26,7 @@ use super::{State, every, pictures::TIERS, stage::Stage, stages};
 fn asked() -> Stage {
     let mut stage = Stage::new(Scenario::find("favorite-color").expect("a preset"));
     for name in ["ada", "ben"] {
-        stage.ui.class.join(name, name).expect("a place");
+        stage.ui.class.join(None, name, name).expect("a place");
     }
     for _ in 0..9 {
         if !matches!(stage.ui.overlay, Overlay::Question) {
@@ -135,7 +135,7 @@ pub(super) fn states() -> Vec<State> {
 fn joined() -> Stage {
     let stage = open();
     for name in ["ada", "grace", "edsger", "barbara", "leslie"] {
-        stage.ui.class.join(name, name).expect("a place");
+        stage.ui.class.join(None, name, name).expect("a place");
     }
     stage
 }
@@ -211,7 +211,7 @@ fn who_is_taken_out_is_the_chosen_one_and_no_name_is_left_where_names_are_hidden
     let mut stage = open();
     assert!(stage.text(80, 24).contains("Nobody has joined yet"));
     for name in ["ada", "李雷", "cyn"] {
-        stage.ui.class.join(name, name).expect("a place");
+        stage.ui.class.join(None, name, name).expect("a place");
     }
     // The newest stands first.
     stage.keys("jD");
@@ -221,7 +221,7 @@ fn who_is_taken_out_is_the_chosen_one_and_no_name_is_left_where_names_are_hidden
         [ParticipantStatus::Here, ParticipantStatus::Removed, ParticipantStatus::Here].map(Some)
     );
     assert_eq!(stage.status(), "", "nobody else notices");
-    stage.ui.class.join("雷", "another").expect("a place");
+    stage.ui.class.join(None, "雷", "another").expect("a place");
     let text = stage.text(80, 24);
     assert!(text.contains("3 have joined") && text.contains("@ada") && text.contains("@雷"), "{text}");
     stage.keys("@");
@@ -254,7 +254,7 @@ fn the_view_shows_every_place_and_a_crowded_address_but_no_secret() {
 fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same() {
     let mut stage = open();
     for name in ["1", "b", "c", "d", "e", "f", "g", "h", "i", "j", "2"] {
-        stage.ui.class.join(name, name).expect("a place");
+        stage.ui.class.join(None, name, name).expect("a place");
     }
     stage.keys("@");
     let text = stage.text(120, 36);
