@@ -91,12 +91,8 @@ pub(super) fn find_lesson(lesson: &str) -> CliResult<String> {
     if !is_name(lesson) {
         return Ok(lesson.to_owned());
     }
-    Err(unknown_name_error(
-        "lesson",
-        lesson,
-        nearest(lesson_name(lesson), names()),
-        &names().collect::<Vec<_>>(),
-    ))
+    let near = nearest(lesson_name(lesson), names());
+    Err(unknown_name_error("lesson", lesson, near, &names().collect::<Vec<_>>()))
 }
 
 /// Applies `--set` to a preset.

@@ -6,7 +6,7 @@ use crate::{
     base::{RunPosition, Seed},
     check::{Verdict, convergence_blocker},
     classroom::course::{lesson_name, unintroduced_terms},
-    lab::{self, ExpectationName, ExpectationResult, LessonPrompt, Narrator, RunReport, TimePrecision},
+    lab::{self, ExpectationResult, LessonPrompt, Narrator, RunReport, TimePrecision},
     scenario::{Scenario, lesson_names},
     sentences::stranded_text,
 };
@@ -160,11 +160,8 @@ pub(super) fn check(presets: &[String], seed: Option<Seed>) -> u8 {
 /// Judges the goal of a lesson or a challenge, and the claims of a level. The students' copy of a challenge has no solution.
 fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
     let goal = scenario.goal.iter().filter(|goal| !goal.solution.is_empty() || scenario.lesson.is_some());
-    let goal = goal.map(|goal| ExpectationResult {
-        line: goal.line,
-        what: ExpectationName::Other("the goal".into()),
-        verdict: lab::check_goal(scenario, goal, seed),
-    });
+    let goal =
+        goal.map(|it| ExpectationResult::other(it.line, "the goal", lab::check_goal(scenario, it, seed)));
     let level = lab::game::check_level(&Arc::new(Scenario { seed, ..scenario.clone() }));
     goal.chain(level).chain(unsavable_challenge(scenario)).collect()
 }
@@ -176,8 +173,7 @@ fn unsavable_challenge(scenario: &Scenario) -> Option<ExpectationResult> {
     lab::encode_session(scenario, scenario.seed, &[], start).err()?;
     let why =
         "students cannot save an answer with s; write one section a line, without quotes, anchors or `...`";
-    let verdict = Verdict::from_evidence(Some(why.into()), start);
-    Some(ExpectationResult { line: 0, what: ExpectationName::Other("the form of the file".into()), verdict })
+    Some(ExpectationResult::other(0, "the form of the file", Verdict::from_evidence(Some(why.into()), start)))
 }
 
 /// Sorts the lessons of the built-in course by their place in it, and others by their name and the number at its end.

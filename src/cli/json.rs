@@ -33,10 +33,8 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
     });
     print(&format!("{header}\n"));
     let print_fact = |timeline: &Timeline, fact: &Fact| {
-        let mut line = fact_json(timeline, fact);
-        line["step"] = fact.at.step.into();
-        line["at_ns"] = fact.at.at.0.into();
-        print(&format!("{line}\n"));
+        let moment = json!({"step": fact.at.step, "at_ns": fact.at.at.0});
+        print(&format!("{}\n", merged(fact_json(timeline, fact), moment)));
     };
     let report = with_progress_message(&scenario.title, scenario, || lab::run(scenario, seed, print_fact));
     for finding in &report.findings {
@@ -171,13 +169,10 @@ fn fact_json(timeline: &Timeline, fact: &Fact) -> Value {
             "fact": "rebound", "client": names.client(*client), "from": replica(from), "to": replica(to),
         }),
         EventKind::Answered { op, outcome } => {
-            let mut line = outcome_json(outcome);
-            line["fact"] = "answered".into();
-            line["op"] = op.0.into();
-            line
+            merged(outcome_json(outcome), json!({"fact": "answered", "op": op.0}))
         }
         EventKind::CoordinatorActed { op, node, key, effort } => {
-            let (fact, mut line) = match effort {
+            let (fact, details) = match effort {
                 CoordinatorAction::Forwarded { to } => ("forwarded", json!({"to": replica(to)})),
                 CoordinatorAction::DigestsDiffered => ("digests_differed", json!({})),
                 CoordinatorAction::Speculated { to } => ("speculated", json!({"to": replica(to)})),
@@ -188,20 +183,14 @@ fn fact_json(timeline: &Timeline, fact: &Fact) -> Value {
                     ("stood_in", json!({"by": replica(node), "for": replica(instead_of)}))
                 }
             };
-            line["fact"] = fact.into();
-            line["op"] = op.0.into();
-            line["at"] = replica(node).into();
-            line["key"] = key_name(key).into();
-            line
+            merged(details, json!({"fact": fact, "op": op.0, "at": replica(node), "key": key_name(key)}))
         }
         EventKind::Discarded { node, key, write, why, instead, .. } => json!({
             "fact": "discarded", "at": replica(node), "key": key_name(key), "write": id(write),
             "why": discard_reason(*why), "instead": instead.as_ref().map(id),
         }),
         EventKind::Replication { node, news } => {
-            let mut line = replication_event(*news, replica);
-            line["at"] = replica(node).into();
-            line
+            merged(replication_event(*news, replica), json!({"at": replica(node)}))
         }
         EventKind::HintStored { holder, target, key, write, over } => json!({
             "fact": "hinted", "at": replica(holder), "for": replica(target), "key": key_name(key), "write": id(write),
@@ -349,9 +338,7 @@ fn replication_event<'a>(event: ReplicationEvent, name: impl Fn(&NodeId) -> &'a 
         ReplicationEvent::StartedElection { term } => json!({"fact": "stood", "term": term}),
         ReplicationEvent::Saved { offset } => json!({"fact": "saved", "offset": offset}),
         ReplicationEvent::Sql(event) => {
-            let mut line = sql_fields(event, name);
-            line["fact"] = format!("sql_{}", event.name()).into();
-            line
+            merged(sql_fields(event, name), json!({"fact": format!("sql_{}", event.name())}))
         }
     }
 }
@@ -386,4 +373,12 @@ fn resync(how: Resync) -> (&'static str, Option<u64>) {
         Resync::Partial { missed } => ("partial", Some(missed)),
         Resync::Full => ("full", None),
     }
+}
+
+/// An object with the fields of both.
+fn merged(mut object: Value, more: Value) -> Value {
+    if let (Value::Object(fields), Value::Object(more)) = (&mut object, more) {
+        fields.extend(more);
+    }
+    object
 }

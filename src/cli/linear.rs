@@ -30,12 +30,19 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
         print(&format!("{warning}\n"));
     }
     print(&linear.greeting());
+    answer_lines(move |line| {
+        let next = linear.execute(line, &mut |sentence| print(&format!("{sentence}\n")));
+        if next == ReplControl::Quit { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+    })
+}
+
+/// Hands each line of standard input to `answer`. All that was printed is shown before the next line is read.
+pub(super) fn answer_lines(mut answer: impl FnMut(&str) -> ControlFlow<()> + 'static) -> CliResult {
     flush();
     let on_line = move |line: &[u8]| {
-        let next =
-            linear.execute(&String::from_utf8_lossy(line), &mut |sentence| print(&format!("{sentence}\n")));
+        let next = answer(&String::from_utf8_lossy(line));
         flush();
-        if next == ReplControl::Quit { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        next
     };
     for_each_line(on_line).map_err(|error| format!("error: standard input cannot be read: {error}"))?;
     Ok(0)

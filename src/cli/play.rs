@@ -4,6 +4,7 @@ use std::{net::SocketAddr, sync::Arc};
 
 use super::{
     given::{is_name, load, unknown_name_error},
+    linear::answer_lines,
     output::{CliResult, flush, print, write_output},
     play_args::PlayArgs,
     screen::{resolve_appearance, run_screen},
@@ -17,7 +18,6 @@ use crate::{
         problem::{nearest, quoted},
     },
     serve,
-    system::for_each_line,
     terminal::guard::{EnterError, TerminalGuard},
     tui::game::{self, GameClass, GameScreen, ProgressFile},
 };
@@ -68,16 +68,7 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
 
 fn play_by_lines(mut session: GameSession, mut file: ProgressFile) -> CliResult {
     print(&game::page_text(&session.page(), 0));
-    flush();
-    let on_line = move |line: &[u8]| {
-        let answer = game::on_line(&mut session, &mut file, &String::from_utf8_lossy(line));
-        answer.map_continue(|text| {
-            print(&text);
-            flush();
-        })
-    };
-    for_each_line(on_line).map_err(|error| format!("error: standard input cannot be read: {error}"))?;
-    Ok(0)
+    answer_lines(move |line| game::on_line(&mut session, &mut file, line).map_continue(|text| print(&text)))
 }
 
 fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> CliResult {

@@ -1,5 +1,6 @@
 //! The answer of `laggard staleness`, as tables for 80 columns and as JSON.
 
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::{
@@ -44,7 +45,7 @@ pub(super) struct QuorumRow {
 }
 
 /// A figure of the central reading, with the least and the greatest of all readings.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Serialize)]
 struct RangedFigure {
     value: f64,
     low: f64,
@@ -75,10 +76,6 @@ impl RangedFigure {
     fn range(self, write: fn(f64) -> String) -> String {
         let (low, high) = (write(self.low), write(self.high));
         if low == high { low } else { format!("{}..{high}", low.trim_end_matches('%')) }
-    }
-
-    fn to_json(self) -> Value {
-        json!({"value": self.value, "low": self.low, "high": self.high})
     }
 }
 
@@ -224,14 +221,13 @@ impl StalenessReport {
                 let ProbeCounts { fresh: count, stale, failed, too_long } = counts;
                 json!({"fresh": count, "stale": stale, "failed": failed, "too_long": too_long, "differs": self.differs(fresh.value, counts)})
             });
-            json!({"after_ms": wait.as_nanos_f64() / 1e6, "fresh": fresh.to_json(), "simulation": simulated})
+            json!({"after_ms": wait.as_nanos_f64() / 1e6, "fresh": fresh, "simulation": simulated})
         };
         let row = |row: &QuorumRow| {
-            let [after, read_median, read, write_median, write] =
-                row.times(self.chance).map(RangedFigure::to_json);
+            let [after, read_median, read, write_median, write] = row.times(self.chance);
             json!({
                 "r": row.sizes.read, "w": row.sizes.write,
-                "fresh_at_once": RangedFigure::fresh(&row.readings, SimDuration::ZERO).to_json(), "fresh_after_ms": after,
+                "fresh_at_once": RangedFigure::fresh(&row.readings, SimDuration::ZERO), "fresh_after_ms": after,
                 "read_median_ms": read_median, "read_ms": read, "write_median_ms": write_median, "write_ms": write,
             })
         };
@@ -243,7 +239,7 @@ impl StalenessReport {
             "n": self.replicas, "r": self.sizes.map(|sizes| sizes.read), "w": self.sizes.map(|sizes| sizes.write),
             "trials": self.trials,
             "chance": f64::from(self.chance.per_million()) / 1e6,
-            "fresh_after_ms": self.fresh_after().to_json(),
+            "fresh_after_ms": self.fresh_after(),
             "reads": self.waits.iter().enumerate().map(wait).collect::<Value>(),
             "quorums": self.rows.iter().map(row).collect::<Value>(),
             "within_versions": versions.map(|(k, chance)| json!({"k": k, "chance": chance})).collect::<Value>(),

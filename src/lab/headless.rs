@@ -58,6 +58,13 @@ impl fmt::Display for ExpectationName {
     }
 }
 
+impl ExpectationResult {
+    /// The verdict on something that is neither a step nor one of the preset's expectations.
+    pub fn other(line: usize, what: &str, verdict: Verdict) -> Self {
+        Self { line, what: ExpectationName::Other(what.into()), verdict }
+    }
+}
+
 impl RunReport {
     /// 0: everything holds. 1: something is violated. 3: nothing is violated, but something is unknown.
     pub fn exit_code(&self) -> u8 {

@@ -27,14 +27,17 @@ const STUDENT_T: [f64; BATCHES + 1] = [
 /// A sum for each batch.
 type BatchSums = [u64; BATCHES];
 
+/// For each time, how many operations took it.
+type PooledLatencies = BTreeMap<SimDuration, BatchSums>;
+
 #[derive(Debug, Clone, Default)]
 pub struct PooledFigures {
     runs: BatchSums,
     counts: [BatchSums; RunCount::ALL.len()],
     /// By count: the runs in which it is not zero, and the seed of the first one.
     affected: [(BatchSums, Option<Seed>); RunCount::ALL.len()],
-    reads: BTreeMap<SimDuration, BatchSums>,
-    writes: BTreeMap<SimDuration, BatchSums>,
+    reads: PooledLatencies,
+    writes: PooledLatencies,
 }
 
 /// The runs in which a count is not zero.
@@ -135,11 +138,7 @@ impl PooledFigures {
         Some(IntervalEstimate { value, low: (value - margin).max(0.0), high: value + margin })
     }
 
-    fn percentile(
-        &self,
-        latencies: &BTreeMap<SimDuration, BatchSums>,
-        percent: u64,
-    ) -> Option<IntervalEstimate> {
+    fn percentile(&self, latencies: &PooledLatencies, percent: u64) -> Option<IntervalEstimate> {
         let all = sum_by_batch(latencies.values());
         let at_rank = |rank: f64| {
             let mut below = 0_u64;

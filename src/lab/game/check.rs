@@ -11,7 +11,7 @@ use super::{
 use crate::{
     base::RunPosition,
     check::{Verdict, pluralize},
-    lab::{ExpectationName, ExpectationResult},
+    lab::ExpectationResult,
     scenario::{Scenario, problem::quoted},
 };
 
@@ -22,11 +22,7 @@ const MAX_LISTED: usize = 40;
 pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
     let Some(start) = GameRun::new(scenario) else { return Vec::new() };
     let search = LevelSearch::of(&start, CHECK_BUDGET);
-    let result = |what: &str, verdict| ExpectationResult {
-        line: start.level.line,
-        what: ExpectationName::Other(what.into()),
-        verdict,
-    };
+    let result = |what: &str, verdict| ExpectationResult::other(start.level.line, what, verdict);
     let judge = |mistake| Verdict::from_evidence(mistake, RunPosition::default());
     if !search.is_complete() {
         let why = if search.has_endless_story {
