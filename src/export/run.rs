@@ -46,10 +46,8 @@ pub enum ExportError {
 
 pub fn find_key(simulation: &Simulation, name: &str) -> Result<KeyId, ExportError> {
     let keys = simulation.keys();
-    keys.iter()
-        .position(|key| **key == *name)
-        .map(KeyId::at)
-        .ok_or_else(|| ExportError::NoSuchKey(keys.to_vec()))
+    let index = keys.iter().position(|key| **key == *name);
+    index.map(KeyId::at).ok_or_else(|| ExportError::NoSuchKey(keys.to_vec()))
 }
 
 impl ExportedRun {

@@ -8,6 +8,7 @@ use crate::{
         SqlDialect,
     },
     check::WriteOutcome,
+    protocol::sql::SqlError,
     sim::{
         DisplayNames,
         OperationOutcome::{
@@ -19,7 +20,7 @@ use crate::{
 };
 
 use super::{
-    sql::{error_text, sql_dialect},
+    sql::sql_dialect,
     text::{guarantee_text, versions_text},
 };
 
@@ -50,21 +51,13 @@ pub fn outcome_text(
     (replica, operation): (&str, OperationKind),
     names: &DisplayNames,
 ) -> OutcomeText {
-    let text = |label: &str, reason, advice: &str| OutcomeText {
-        label: label.into(),
-        reason,
-        advice: advice.into(),
-    };
     let unknown = unknown_outcome_advice(operation);
     let mariadb_code = |code: u16| match sql_dialect(names) {
         Some(SqlDialect::Mariadb) => format!(" ({code})"),
         Some(SqlDialect::Postgres) | None => String::new(),
     };
     match outcome {
-        OperationOutcome::Sql(error) => {
-            let (label, reason, advice) = error_text(*error, replica, names);
-            text(&label, reason, advice)
-        }
+        OperationOutcome::Sql(error) => sql_error_text(*error, replica, names),
         Written(write) => text("ok", format!("{replica} wrote {write}"), ""),
         Waited { replicas, wanted, .. } => text("ok", format!("{replicas} of {wanted} replicas have it"), ""),
         Found(held) => text("ok", format!("{replica} returned {}", versions_text(held)), ""),
@@ -144,6 +137,46 @@ pub fn outcome_text(
         ),
         ClientLeft => text("client left", format!("{replica} had no answer when the client left"), unknown),
     }
+}
+
+/// The label and the reason name the real code of the error.
+fn sql_error_text(error: SqlError, server: &str, names: &DisplayNames) -> OutcomeText {
+    let (label, reason, advice) = match error {
+        SqlError::ReadOnly => {
+            ("read-only", format!("{server} is no primary and takes no writes"), "Ask the primary.")
+        }
+        SqlError::StartingUp => ("starting", format!("{server} is starting up"), "Ask again in a moment."),
+        SqlError::ShuttingDown => {
+            ("stopping", format!("{server} is shutting down"), "Ask another server (?at=NAME).")
+        }
+        SqlError::SessionTerminated => {
+            ("terminated", format!("{server} ended the session"), "Read the key before you write again.")
+        }
+        SqlError::LockTimeout => {
+            let reason = format!("{server} keeps the row locked for a commit that waits");
+            ("row locked", reason, "Bring a synchronous standby back, or cancel that commit.")
+        }
+        SqlError::StatementTimeout => {
+            let reason = format!("{server} cancelled the statement, which waited too long for a lock");
+            ("cancelled", reason, "Ask again later.")
+        }
+        SqlError::PositionNotReached => {
+            let reason =
+                format!("{server} did not reach the log position of the client's last write in time");
+            ("too far behind", reason, "Ask again, or ask another server (?at=NAME).")
+        }
+        SqlError::NoServer => {
+            ("no server", "the balancer offers no server".into(), "Ask again, or name a server (?at=NAME).")
+        }
+    };
+    match sql_dialect(names).and_then(|dialect| error.code(dialect)) {
+        Some(code) => text(&format!("{code} {label}"), format!("{reason} ({code})"), advice),
+        None => text(label, reason, advice),
+    }
+}
+
+fn text(label: &str, reason: String, advice: &str) -> OutcomeText {
+    OutcomeText { label: label.into(), reason, advice: advice.into() }
 }
 
 /// What a client can do that does not know whether its operation happened.

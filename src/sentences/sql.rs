@@ -1,11 +1,11 @@
-//! The events and errors of PostgreSQL, Patroni and MariaDB.
+//! The events and faults of PostgreSQL, Patroni and MariaDB.
 
 use crate::{
     base::{NodeId, WriteId},
     check::pluralize,
     protocol::sql::{
-        ApplyState, DemotionCause, ProcessState, ReceiverState, ReplicationFault, ServerPool, SqlError,
-        SqlEvent, SqlRole,
+        ApplyState, DemotionCause, ProcessState, ReceiverState, ReplicationFault, ServerPool, SqlEvent,
+        SqlRole,
         policy::{AdminOrder, AdminTask as Task, SqlDialect},
     },
     sim::{DisplayNames, MonitoredLag, SqlServerView},
@@ -208,44 +208,4 @@ pub fn standby_lines(
     });
     let monitoring = monitoring.map(|text| format!("Operators see {text}."));
     [source, obstacle, monitoring].into_iter().flatten().collect()
-}
-
-/// The label of an error, its reason with the real code, and advice for a client over HTTP.
-pub(super) fn error_text(
-    error: SqlError,
-    server: &str,
-    names: &DisplayNames,
-) -> (String, String, &'static str) {
-    let (label, reason, advice) = match error {
-        SqlError::ReadOnly => {
-            ("read-only", format!("{server} is no primary and takes no writes"), "Ask the primary.")
-        }
-        SqlError::StartingUp => ("starting", format!("{server} is starting up"), "Ask again in a moment."),
-        SqlError::ShuttingDown => {
-            ("stopping", format!("{server} is shutting down"), "Ask another server (?at=NAME).")
-        }
-        SqlError::SessionTerminated => {
-            ("terminated", format!("{server} ended the session"), "Read the key before you write again.")
-        }
-        SqlError::LockTimeout => {
-            let reason = format!("{server} keeps the row locked for a commit that waits");
-            ("row locked", reason, "Bring a synchronous standby back, or cancel that commit.")
-        }
-        SqlError::StatementTimeout => {
-            let reason = format!("{server} cancelled the statement, which waited too long for a lock");
-            ("cancelled", reason, "Ask again later.")
-        }
-        SqlError::PositionNotReached => {
-            let reason =
-                format!("{server} did not reach the log position of the client's last write in time");
-            ("too far behind", reason, "Ask again, or ask another server (?at=NAME).")
-        }
-        SqlError::NoServer => {
-            ("no server", "the balancer offers no server".into(), "Ask again, or name a server (?at=NAME).")
-        }
-    };
-    match sql_dialect(names).and_then(|dialect| error.code(dialect)) {
-        Some(code) => (format!("{code} {label}"), format!("{reason} ({code})"), advice),
-        None => (label.to_owned(), reason, advice),
-    }
 }
