@@ -47,10 +47,7 @@ mod told_read;
 
 pub use crate::{
     sentences::CallError,
-    timeline::{
-        Branch, CannotTravel, CommandSource, FactJournal, LoggedCommand, RewriteKind, RunState, Timeline,
-        TimelineRewrite,
-    },
+    timeline::{Branch, CannotTravel, CommandSource, LoggedCommand, RewriteKind, Timeline, TimelineRewrite},
 };
 pub use actor::{ActorHandle, spawn, spawn_with_journal};
 pub use awaited_event::{ANOMALY_SEARCH_LIMIT, AwaitedEvent};
