@@ -48,10 +48,7 @@ mod told_read;
 
 pub use crate::{
     sentences::CallError,
-    timeline::{
-        Branch, CannotTravel, CommandSource, FactJournal, LoggedCommand, RewriteKind, RunState, Timeline,
-        TimelineRewrite,
-    },
+    timeline::{Branch, CannotTravel, CommandSource, LoggedCommand, RewriteKind, Timeline, TimelineRewrite},
 };
 pub use actor::{ActorHandle, spawn, spawn_with_journal};
 pub use awaited_event::{ANOMALY_SEARCH_LIMIT, AwaitedEvent};
@@ -76,9 +73,11 @@ pub use laboratory::{
     StaleReadAction,
 };
 pub use link::{LinkError, RunLink};
-pub use narrate::{EventCategory, EventLine, Narrator};
+pub use narrate::{EventCategory, EventLine, Narrator, node_of};
 pub use notification::{Notification, StatusMessage};
-pub use observer_knowledge::{LastKnownState, Observer, ObserverKnowledge, ReplicaReport, ReportKind};
+pub use observer_knowledge::{
+    LastKnownState, Observer, ObserverKnowledge, ReplicaReport, ReportKind, comes_from_replica,
+};
 pub use paused_snapshot::{SnapshotSeries, paused_comparison, paused_snapshot};
 pub use question_outcome::outcome;
 pub use quiescence::why_never;
