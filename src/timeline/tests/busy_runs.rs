@@ -138,6 +138,6 @@ fn the_fog_knows_what_a_run_would_have_kept() {
     while timeline.position().step < 2_600 && timeline.step_within(SimTime(u64::MAX)) {}
     let fresh = knowledge(KnowledgeReplay::default().follow(&timeline).0);
     assert!(knowledge(replay.follow(&timeline).0) == fresh);
-    while timeline.position().step < 30_000 && timeline.step_within(SimTime(u64::MAX)) {}
+    while timeline.position().step < 2 * MAX_INTERVAL && timeline.step_within(SimTime(u64::MAX)) {}
     assert!(!replay.follow(&timeline).1, "a long run has forgotten its first messages");
 }
