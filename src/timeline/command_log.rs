@@ -402,7 +402,7 @@ impl Timeline {
     }
 
     #[cold]
-    fn add_keyframe(&mut self) {
+    pub(super) fn add_keyframe(&mut self) {
         self.keyframes.insert(Keyframe::new(RunState::clone(&self.live), self.cursor));
     }
 

@@ -198,7 +198,10 @@ impl Keyframes {
     pub(super) fn insert(&mut self, frame: Keyframe) {
         let playhead = frame.step();
         self.next = playhead + INTERVAL;
-        self.frames.insert(self.index_at_step(playhead) + 1, frame);
+        let before = self.index_at_step(playhead);
+        if self.frames[before].step() < playhead {
+            self.frames.insert(before + 1, frame);
+        }
         while self.frames.len() > MAX_FRAMES || (self.frames.len() > MIN_FRAMES && self.weight() > MAX_WEIGHT)
         {
             self.thin(playhead);

@@ -9,6 +9,9 @@ use crate::{
     sim::EventKind,
 };
 
+/// A long seek leaves a keyframe this many steps before its target: one step back is mostly followed by more.
+const NEAR_STEPS: u64 = 256;
+
 impl Timeline {
     /// Performs steps up to the next visible one, at most `budget`.
     pub fn step_visibly(&mut self, budget: u64) -> Result<(), CannotTravel> {
@@ -87,6 +90,8 @@ impl Timeline {
         if to < self.position() || self.is_far(to.step) {
             self.load(frame, to.step);
         }
+        let near =
+            Some(to.step.saturating_sub(NEAR_STEPS)).filter(|near| *near > self.position().step + INTERVAL);
         while self.position().step < to.step {
             if *steps == 0 {
                 return false;
@@ -94,6 +99,9 @@ impl Timeline {
             *steps -= 1;
             if !self.step_within(SimTime(u64::MAX)) {
                 break;
+            }
+            if near == Some(self.position().step) {
+                self.add_keyframe();
             }
         }
         self.rest_until(to.at);

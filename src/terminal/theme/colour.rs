@@ -277,7 +277,8 @@ pub(crate) fn compact_value(text: &str) -> Cow<'_, str> {
 /// From the table of named colours, else from a hash that never changes.
 pub fn value_style(text: &str) -> ValueStyle {
     let text = &*compact_value(text);
-    if let Some(named) = NAMED_COLOURS.iter().find(|named| named.name.eq_ignore_ascii_case(text.trim())) {
+    let word = text.trim();
+    if let Some(named) = NAMED_COLOURS.iter().find(|named| named.name.eq_ignore_ascii_case(word)) {
         return ValueStyle { shape: named.shape, colour: ValueColour::Named(named) };
     }
     let hash = hash(text);

@@ -98,7 +98,7 @@ fn a_seek_leaves_keyframes_for_the_next_one() {
         first += steps;
         second += steps_to(RunPosition { step: position.step - 1, ..*position }).0;
     }
-    assert!(2 * second < first, "{first} steps to get there, and {second} for one step back");
+    assert!(10 * second < first, "{first} steps to get there, and {second} for one step back");
 }
 
 fn picture(timeline: &Timeline) -> String {
