@@ -20,7 +20,7 @@ use laggard::{
 
 const MESSAGES: u64 = 20_000;
 /// Allocations of a thousand messages with everything on: ledger, journal, keyframes, history.
-const KNOWN: u64 = 494;
+const KNOWN: u64 = 219;
 
 #[test]
 fn a_message_allocates_no_more_than_it_did() {
