@@ -8,10 +8,11 @@
 //! key_history     the writes of one key          staleness    how far a state is behind
 //! client_history  what one client has done       losses       the outcome of each write
 //! write_record    one write                      suspects     the step in which a write is lost
-//! operations      requests and their answers
+//! operations      requests and their answers     atomicity    the k that reads need
 //! forgotten       the rule for forgetting, and a summary of older writes
 //! ```
 
+mod atomicity;
 mod client_history;
 mod forgotten;
 mod guarantees;
@@ -25,7 +26,7 @@ mod state;
 mod suspects;
 mod write_record;
 
-pub use key_history::Atomicity;
+pub use atomicity::Atomicity;
 pub use losses::Loss;
 pub use state::{FinishedOperation, Ledger, ReadRecord, Tally};
 pub use write_record::WriteRecord;

@@ -3,6 +3,7 @@
 use std::{cell::Cell, sync::Arc};
 
 use super::{
+    atomicity::Atomicity,
     client_history::KeySession,
     forgotten::ForgottenWrites,
     write_record::{LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest, WriteStorage},
@@ -50,32 +51,6 @@ pub(super) struct KeyHistory {
     pub(super) atomicity: Atomicity,
     /// In the order of their clients.
     pub(super) sessions: Vec<KeySession>,
-}
-
-/// What the reads of one key need of k. A history is k-atomic if its writes have an order, true to real time, in
-/// which every read returns one of the last k values (Golab et al. 2011). A read that returns a write after
-/// which n others began and were over before the read began, needs k > n. All reads together may need a larger k.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Atomicity {
-    pub judged: u64,
-    /// Reads of forgotten writes, of siblings, of counters and sets.
-    pub unjudged: u64,
-    /// The least k that no judged read rules out; 0 if none was judged.
-    pub k: u64,
-    /// Where the first read that needs this k was answered.
-    pub at: RunPosition,
-}
-
-impl Atomicity {
-    /// A read has certainly missed this number of writes; `None` if it cannot be judged.
-    #[inline]
-    pub(super) fn add_read(&mut self, missed: Option<u64>, at: RunPosition) {
-        let Some(missed) = missed else { return self.unjudged += 1 };
-        self.judged += 1;
-        if missed + 1 > self.k {
-            (self.k, self.at) = (missed + 1, at);
-        }
-    }
 }
 
 /// The times that recent writes took to reach every replica.

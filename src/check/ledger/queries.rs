@@ -1,7 +1,8 @@
 //! The answers of the ledger.
 
 use super::{
-    key_history::{Atomicity, KeyHistory},
+    atomicity::Atomicity,
+    key_history::KeyHistory,
     losses::{Loss, is_on_its_way},
     state::{FinishedOperation, Ledger, MAX_FINISHED, MAX_TIMES},
     write_record::WriteRecord,
