@@ -17,7 +17,7 @@ use laggard::{
     lab::{self, ClockState, Laboratory, LaboratoryOptions, StaleReadAction, Timeline},
     net::{LatencyDistribution, LinkProfile, MessageSeedKey, Network},
     scenario::Scenario,
-    sim::{EventQueue, Fact, Simulation},
+    sim::{EventQueue, Simulation, StepRecord},
 };
 use plain_loop::PlainLoop;
 use w1::{KEYS, steps_for, w1};
@@ -64,7 +64,7 @@ fn main() {
 const ROWS: [(&str, Row); 10] = [
     ("plain BinaryHeap loop (= 1)", || Box::new(Plain(PlainLoop::new(5, 1e7)))),
     ("bare queue and network", || Box::new(Bare::new(5, DELAY))),
-    ("simulation, facts into a Vec", || Box::new(Engine::new(5, DELAY))),
+    ("simulation, records into a Vec", || Box::new(Engine::new(5, DELAY))),
     ("timeline: ledger, journal, keyframes", || Box::new(Line::new(5, DELAY))),
     ("looked at: a snapshot every 50 ms", || Box::new(Watched::new(5, DELAY))),
     ("500 replicas: plain loop", || Box::new(Plain(PlainLoop::new(500, 1e7)))),
@@ -77,7 +77,7 @@ const ROWS: [(&str, Row); 10] = [
 const W2: [(&str, Row); 3] = [
     ("W2: plain loop (= 1)", || Box::new(Plain(PlainLoop::new(5, 1e7).with_reads()))),
     ("W2: simulation", || {
-        Box::new(Engine { simulation: Simulation::new(w2(), Seed(42)), facts: Vec::new() })
+        Box::new(Engine { simulation: Simulation::new(w2(), Seed(42)), records: Vec::new() })
     }),
     ("W2: timeline", || Box::new(Line(Timeline::new(w2(), Seed(42))))),
 ];
@@ -243,24 +243,24 @@ impl Subject for Bare {
     }
 }
 
-/// The simulation alone; its facts go into a vector that is emptied after each step.
+/// The simulation alone; its records go into a vector that is emptied after each step.
 struct Engine {
     simulation: Simulation,
-    facts: Vec<Fact>,
+    records: Vec<StepRecord>,
 }
 
 impl Engine {
     fn new(replicas: usize, delay: SimDuration) -> Self {
-        Self { simulation: Simulation::new(w1(replicas, delay), Seed(42)), facts: Vec::new() }
+        Self { simulation: Simulation::new(w1(replicas, delay), Seed(42)), records: Vec::new() }
     }
 }
 
 impl Subject for Engine {
     fn run_to(&mut self, messages: u64) {
         while steps_for(messages, self.simulation.scenario()) > self.simulation.position().step {
-            self.simulation.step(&mut self.facts);
-            black_box(&self.facts);
-            self.facts.clear();
+            self.simulation.record_step(&mut self.records);
+            black_box(&self.records);
+            self.records.clear();
         }
     }
 }

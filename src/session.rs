@@ -127,13 +127,18 @@ impl Session {
     }
 
     #[inline]
-    pub fn record_read(&mut self, key: KeyId, held: &KeyState, conflicts: ConflictResolution) {
+    pub fn record_read(
+        &mut self,
+        key: KeyId,
+        held: &KeyState,
+        conflicts: impl FnOnce() -> ConflictResolution,
+    ) {
         let memory = self.history_mut(key);
         memory.last_version = Some(held.newest());
         // Most reads return the same version as the last one.
         let write = held.single_write();
         if std::mem::replace(&mut memory.last_read, write) != write || write.is_none() {
-            memory.add_read(held, conflicts);
+            memory.add_read(held, conflicts());
         }
     }
 

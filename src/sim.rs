@@ -5,7 +5,7 @@
 //!                             ▼
 //!   queue ── step() ──► replicas, clients ──► messages back into the queue
 //!                             │
-//!                             └──► facts, for the caller
+//!                             └──► records of facts, for the caller
 //! ```
 //!
 //! The same scenario, seed and commands give the same facts, bit for bit. A clone is cheap, because the
@@ -48,8 +48,7 @@ pub use crate::protocol::{
 };
 pub use command_error::CommandError;
 pub use convergence::ConvergenceBlocker;
-pub(crate) use fact::AskedOperation;
-pub use fact::Fact;
+pub use fact::{AskedOperation, Fact, LateAck, ReplacedWrite, StepRecord, StoredCopy};
 pub(crate) use message::NetworkMessage;
 pub use message::PeerKnowledge;
 pub use names::DisplayNames;

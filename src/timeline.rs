@@ -13,16 +13,19 @@
 
 mod command_log;
 mod copy;
+mod journal;
 mod keyframes;
 mod knowledge_replay;
 mod replay;
 mod rewrite;
+mod run_state;
 mod travel;
 
 #[cfg(test)]
 mod tests;
 
 pub use command_log::{Branch, CannotTravel, CommandSource, LoggedCommand, Timeline};
-pub use keyframes::{FactJournal, RunState};
+pub use journal::FactJournal;
 pub use knowledge_replay::KnowledgeReplay;
 pub use rewrite::{RewriteKind, TimelineRewrite};
+pub use run_state::RunState;

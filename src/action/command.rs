@@ -121,6 +121,11 @@ pub enum KeyOperation {
 }
 
 impl KeyOperation {
+    /// A write on top of what its client has read, which its coordinator stamps.
+    pub fn write(value: Value) -> Self {
+        Self::Write { value, context: CausalContext::Last, stamp: None }
+    }
+
     pub fn kind(&self) -> OperationKind {
         match self {
             Self::Read => OperationKind::Read,
@@ -133,11 +138,7 @@ impl KeyOperation {
         let (less, rest) = text.strip_prefix('-').map_or((false, text), |rest| (true, rest));
         let update = match kind {
             ValueKind::Value | ValueKind::Register(_) => {
-                return Ok(Self::Write {
-                    value: Value::parse(text),
-                    context: CausalContext::Last,
-                    stamp: None,
-                });
+                return Ok(Self::write(Value::parse(text)));
             }
             ValueKind::GrowCounter | ValueKind::Counter => {
                 let amount = rest.strip_prefix('+').unwrap_or(rest).parse();

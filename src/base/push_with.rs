@@ -9,18 +9,6 @@ impl<T> PushWith<T> for Vec<T> {
     #[expect(clippy::inline_always, reason = "a call would pass the item's fields through the stack")]
     #[inline(always)]
     fn push_with(&mut self, item: impl FnOnce() -> T) {
-        if self.len() == self.capacity() {
-            grow(self);
-        }
-        // Always true. The compiler learns that `push` need not grow the list.
-        if self.len() < self.capacity() {
-            self.push(item());
-        }
+        self.extend(std::iter::once_with(item));
     }
-}
-
-#[cold]
-#[inline(never)]
-fn grow<T>(list: &mut Vec<T>) {
-    list.reserve(1);
 }

@@ -9,11 +9,12 @@
 //! client_history  what one client has done       losses       the outcome of each write
 //! write_record    one write                      suspects     the step in which a write is lost
 //! operations      requests and their answers     atomicity    the k that reads need
-//! forgotten       the rule for forgetting, and a summary of older writes
+//! forgetting      which records go               forgotten    the rule for that, and a summary of older writes
 //! ```
 
 mod atomicity;
 mod client_history;
+mod forgetting;
 mod forgotten;
 mod guarantees;
 mod key_history;

@@ -84,13 +84,12 @@ impl Bucket {
 
 impl Meters {
     /// Follows one fact; `ledger` has followed it already.
-    #[expect(clippy::inline_always, reason = "the caller knows the kind of the fact")]
-    #[inline(always)]
+    #[inline]
     pub fn observe(&mut self, fact: &Fact, ledger: &Ledger) {
         match &fact.kind {
-            EventKind::Sent { kind, .. } => self.count(*kind),
+            EventKind::Sent { kind, .. } => self.count_sent(*kind, 1),
             EventKind::Answered { outcome: OperationOutcome::Found(_), .. } => self.observe_read(ledger),
-            EventKind::Answered { outcome, .. } if outcome.is_ok() => self.bucket(fact.at.at).answered += 1,
+            EventKind::Answered { outcome, .. } if outcome.is_ok() => self.count_written(fact.at.at),
             EventKind::Answered { .. } => self.bucket(fact.at.at).failed += 1,
             _ => {}
         }
@@ -141,22 +140,27 @@ impl Meters {
     }
 
     #[inline]
-    fn count(&mut self, kind: MessageKind) {
+    pub(crate) fn count_sent(&mut self, kind: MessageKind, messages: u64) {
         match self.sent.get_mut(kind as usize) {
-            Some(sent) => *sent = (kind, sent.1 + 1),
-            None => self.count_first(kind),
+            Some(sent) => *sent = (kind, sent.1 + messages),
+            None => self.count_first(kind, messages),
         }
     }
 
     #[cold]
-    fn count_first(&mut self, kind: MessageKind) {
-        self.sent.resize(kind as usize, (kind, 0));
-        self.sent.push((kind, 1));
+    fn count_first(&mut self, kind: MessageKind, messages: u64) {
+        self.sent.resize(kind as usize + 1, (kind, 0));
+        self.count_sent(kind, messages);
+    }
+
+    #[inline]
+    pub(crate) fn count_written(&mut self, at: SimTime) {
+        self.bucket(at).answered += 1;
     }
 
     /// Counts the last read of `ledger`.
     #[inline]
-    fn observe_read(&mut self, ledger: &Ledger) {
+    pub(crate) fn observe_read(&mut self, ledger: &Ledger) {
         let Some(read) = &ledger.last_read else { return };
         let count = |reads: &mut Reads| {
             reads.all += 1;

@@ -11,10 +11,10 @@ use super::{
 };
 use crate::{
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClientPolicy, Command,
-        ConsistencyLevel, DigestKind, FailoverMode, GuaranteeFallback, HealTarget, HintHolder, HintRules,
-        KeyOperation, LeaderlessPolicy, NodeFault, PrimaryPolicy, PromotionMethod, Protocol, ReadPreference,
-        ReadRepair, ReplicationFactor, SessionGuarantee,
+        AntiEntropy, AntiEntropyMode, ClientOperation, ClientPolicy, Command, ConsistencyLevel, DigestKind,
+        FailoverMode, GuaranteeFallback, HealTarget, HintHolder, HintRules, KeyOperation, LeaderlessPolicy,
+        NodeFault, PrimaryPolicy, PromotionMethod, Protocol, ReadPreference, ReadRepair, ReplicationFactor,
+        SessionGuarantee,
     },
     base::{ClientId, KeyId, NodeId, Seed, SimDuration},
     data::{ConflictResolution, Value},
@@ -45,8 +45,7 @@ fn submit(client: ClientId, at: u16, key: KeyId, action: KeyOperation, level: Co
 }
 
 fn write(client: ClientId, at: u16, key: KeyId, value: i64, level: ConsistencyLevel) -> Command {
-    let action =
-        KeyOperation::Write { value: Value::Number(value), context: CausalContext::Last, stamp: None };
+    let action = KeyOperation::write(Value::Number(value));
     submit(client, at, key, action, level)
 }
 

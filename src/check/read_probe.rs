@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::{
-    action::{CausalContext, ClientOperation, ClientSpec, Command, KeyOperation},
+    action::{ClientOperation, ClientSpec, Command, KeyOperation},
     base::{ClientId, KeyId, NodeId, Seed, SimDuration},
     data::Value,
     protocol::OperationOutcome,
@@ -50,8 +50,7 @@ impl ReadProbe {
         waits: &[SimDuration],
     ) -> Vec<ProbeOutcome> {
         let mut written = Simulation::new(Arc::clone(&self.scenario), seed);
-        let write =
-            KeyOperation::Write { value: Value::text("probe"), context: CausalContext::Last, stamp: None };
+        let write = KeyOperation::write(Value::text("probe"));
         let write = match self.perform(&mut written, SimDuration::ZERO, (WRITER, writer), write) {
             Ok(OperationOutcome::Written(write)) => write,
             other => return vec![other.err().unwrap_or(ProbeOutcome::Failed); waits.len()],

@@ -22,7 +22,7 @@ use super::{
 };
 
 /// The current versions of one key, at a replica or in a message.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Default)]
 pub enum KeyState {
     #[default]
     Empty,
@@ -62,6 +62,14 @@ pub enum MergeOutcome {
     Stored { over: Option<(WriteId, CausalOrder)> },
 }
 
+impl Clone for KeyState {
+    /// Most states are one version, and a derived clone jumps through a table for that.
+    #[inline]
+    fn clone(&self) -> Self {
+        if let Self::One(version) = self { Self::One(Arc::clone(version)) } else { self.clone_any() }
+    }
+}
+
 impl PartialEq for KeyState {
     /// Versions are immutable, so their ids decide; for counters and sets, the updates seen.
     fn eq(&self, other: &Self) -> bool {
@@ -76,6 +84,17 @@ impl PartialEq for KeyState {
 }
 
 impl KeyState {
+    #[inline(never)]
+    fn clone_any(&self) -> Self {
+        match self {
+            Self::Empty => Self::Empty,
+            Self::One(version) => Self::One(Arc::clone(version)),
+            Self::Siblings(siblings) => Self::Siblings(Arc::clone(siblings)),
+            Self::VectorSiblings(siblings) => Self::VectorSiblings(Arc::clone(siblings)),
+            Self::Crdt(state) => Self::Crdt(Arc::clone(state)),
+        }
+    }
+
     /// A stable digest: equal exactly if the same versions are held.
     #[inline]
     pub fn digest(&self) -> u64 {
@@ -276,8 +295,7 @@ impl KeyState {
         matches!(self.clone().merge(other, conflicts), MergeOutcome::Stored { .. })
     }
 
-    #[expect(clippy::inline_always, reason = "the shortcuts know that the state is one version")]
-    #[inline(always)]
+    #[inline]
     pub fn merge(&mut self, other: &Self, conflicts: ConflictResolution) -> MergeOutcome {
         let (Self::One(version), Self::One(incoming)) = (&mut *self, other) else {
             return self.merge_several(other, conflicts);

@@ -139,7 +139,7 @@ mod tests {
 
     use super::*;
     use crate::{
-        action::{CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault},
+        action::{ClientOperation, Command, HealTarget, KeyOperation, NodeFault},
         base::{ClientId, Seed, SimDuration},
         data::Value,
         lab::CommandSource,
@@ -165,8 +165,7 @@ mod tests {
     }
 
     fn write(timeline: &mut Timeline, at: u16, value: &str) {
-        let act =
-            KeyOperation::Write { value: Value::text(value), context: CausalContext::Last, stamp: None };
+        let act = KeyOperation::write(Value::text(value));
         let (client, at) = (ClientId(0), Some(NodeId(at)));
         give(
             timeline,

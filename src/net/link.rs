@@ -134,6 +134,11 @@ impl Network {
         self.profiles.iter().zip(used).filter(|(_, used)| *used).map(|(profile, _)| profile).collect()
     }
 
+    /// May be false although no link duplicates messages any more.
+    pub(crate) fn never_duplicates(&self) -> bool {
+        self.profiles.iter().all(|profile| profile.duplicate.is_never())
+    }
+
     /// True if every link delays messages as in `other`. Messages on their way do not matter.
     pub fn has_same_delays(&self, other: &Self) -> bool {
         self.nodes == other.nodes

@@ -1,12 +1,12 @@
 //! One replica: the parts that every protocol shares, and the state of the protocol that runs.
 
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
 use crate::{
     action::ClusterSettings,
     base::{KeyId, LocalTime, NodeId, OperationId, Seed, WriteId},
     data::{
-        ClockKind, ConflictResolution, KeyState, MergeOutcome, RevisionPath, Timestamp, TimestampGenerator,
+        CausalOrder, ClockKind, ConflictResolution, KeyState, RevisionPath, Timestamp, TimestampGenerator,
         Value, Version, VersionVector,
     },
 };
@@ -163,15 +163,10 @@ impl Replica {
         if let ProtocolState::Sql(server) = &self.protocol { Some(server) } else { None }
     }
 
-    /// Merges data whose dependencies have come into the store.
+    /// See [`Store::overwrite`].
     #[inline]
-    pub(crate) fn merge(
-        &mut self,
-        key: KeyId,
-        held: &KeyState,
-        conflicts: ConflictResolution,
-    ) -> MergeOutcome {
-        self.store.merge(key, held, conflicts)
+    pub(crate) fn overwrite(&mut self, version: Arc<Version>) -> Option<(WriteId, CausalOrder)> {
+        self.store.overwrite(version)
     }
 
     /// The version of a client's write under last-write-wins and physical clocks, in a cluster of `nodes`.
@@ -179,13 +174,13 @@ impl Replica {
     pub(crate) fn next_plain_version(
         &mut self,
         (id, key, value): (WriteId, KeyId, Value),
-        seen: Option<&VersionVector>,
+        seen: &VersionVector,
         clock: LocalTime,
         nodes: u16,
     ) -> Version {
         let stamp = self.clock.stamp_write(ClockKind::Physical, clock);
         let dot = self.store.next_dot((self.id, nodes), key);
-        let context = self.held(key).context_for_write(dot, seen, ConflictResolution::LastWriteWins);
+        let context = self.held(key).context_for_write(dot, Some(seen), ConflictResolution::LastWriteWins);
         Version { id, key, value, stamp, dot, context, revisions: RevisionPath::NONE, dependencies: None }
     }
 

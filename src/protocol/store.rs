@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::{
-    base::{KeyId, NodeId, mix},
-    data::{ConflictResolution, Dot, KeyState, MergeOutcome, Version},
+    base::{KeyId, NodeId, WriteId, mix},
+    data::{CausalOrder, ConflictResolution, Dot, KeyState, MergeOutcome, Version},
 };
 
 /// The actor that stands for a replica's disk in version vectors: on the first disk `node` itself, on each
@@ -64,8 +64,6 @@ impl Store {
         self.slots.resize_with(last.index() + 1, KeySlot::default);
     }
 
-    #[expect(clippy::inline_always, reason = "the shortcuts know that the state is one version")]
-    #[inline(always)]
     pub(super) fn merge(&mut self, key: KeyId, held: &KeyState, rule: ConflictResolution) -> MergeOutcome {
         let slot = self.slot(key);
         let before = slot.held.digest();
@@ -76,6 +74,25 @@ impl Store {
             self.shared = None;
         }
         merge
+    }
+
+    /// Stores a version in place of one version or none. Returns that one, and the relation of the new version to it.
+    #[inline]
+    pub(super) fn overwrite(&mut self, version: Arc<Version>) -> Option<(WriteId, CausalOrder)> {
+        let (key, after) = (version.key, KeyState::digest_of_write(version.id));
+        let held = &mut self.slot(key).held;
+        let over = if let KeyState::One(old) = held {
+            let over = (old.id, version.relation(old));
+            *old = version;
+            Some(over)
+        } else {
+            *held = KeyState::One(version);
+            None
+        };
+        let before = over.map_or(0, |(old, _)| KeyState::digest_of_write(old));
+        self.digest ^= Self::key_digest(key, before) ^ Self::key_digest(key, after);
+        self.shared = None;
+        over
     }
 
     /// Replaces the state of `key` without merging.

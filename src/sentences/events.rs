@@ -256,7 +256,7 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
             format!("{client} waited for {write}: {replicas} of {wanted} replicas have it{enough}")
         }
         _ => {
-            let act = ctx.operation.map(|operation| &operation.act);
+            let act = ctx.operation.and_then(|operation| operation.failed_action.as_ref());
             let (verb, kind) =
                 act.map_or(("operation", OperationKind::Write), |act| (act.verb(), act.kind()));
             let key = key.map_or_else(String::new, |key| format!(" of {key}"));

@@ -114,7 +114,16 @@ fn outcomes() -> Vec<OperationOutcome> {
 fn answered(act: KeyOperation, staleness: Option<Staleness>) -> FinishedOperation {
     let (at, answered) = (SimTime(0), SimTime(1));
     let staleness = staleness.map(Arc::new);
-    FinishedOperation { op: OP, client: ALICE, node: AMS, key: X, act: act.into(), at, answered, staleness }
+    FinishedOperation {
+        op: OP,
+        client: ALICE,
+        node: AMS,
+        key: X,
+        failed_action: Some(act.into()),
+        at,
+        answered,
+        staleness,
+    }
 }
 
 fn event(kind: &EventKind, operation: &FinishedOperation, overwrite: OverwriteReason) -> String {

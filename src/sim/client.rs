@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::{
     action::{
-        ClientPolicy, ClusterSettings, ConsistencyLevel, KeyOperation, ReplicaWait, SessionGuarantee,
+        ClientPolicy, ClusterSettings, ConsistencyLevel, OperationKind, ReplicaWait, SessionGuarantee,
         SessionMechanism, SharedOperation,
     },
     base::{ClientId, KeyId, NodeId, SimDuration, SimTime},
@@ -92,10 +92,10 @@ impl ClientState {
 
     /// The level of an operation that names none itself.
     #[inline]
-    pub(super) fn level(&self, action: &KeyOperation, settings: &ClusterSettings) -> ConsistencyLevel {
-        let (own, usual) = match action {
-            KeyOperation::Read => (self.read_level, settings.read_level),
-            KeyOperation::Write { .. } | KeyOperation::Update(_) => (self.write_level, settings.write_level),
+    pub(super) fn level(&self, kind: OperationKind, settings: &ClusterSettings) -> ConsistencyLevel {
+        let (own, usual) = match kind {
+            OperationKind::Read => (self.read_level, settings.read_level),
+            OperationKind::Write => (self.write_level, settings.write_level),
         };
         let quorum = self.policy.mechanism == SessionMechanism::Quorum && !self.policy.guarantees.is_empty();
         own.unwrap_or(if quorum { ConsistencyLevel::Quorum } else { usual })

@@ -4,8 +4,8 @@
 
 use crate::{
     action::{
-        ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, OperationKind, RequiredResponses,
-        SharedOperation,
+        CausalContext, ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, OperationKind,
+        RequiredResponses, SharedOperation,
     },
     base::{ClientId, NodeId, OperationId, SimDuration, SimTime},
     data::VersionVector,
@@ -17,8 +17,9 @@ use crate::{
 };
 
 use super::{
-    EventKind, NodeStatus, OperationOutcome, ScheduledEvent, Simulation,
+    EventKind, NodeStatus, OperationOutcome, ScheduledEvent, Simulation, StepRecord,
     client::{ClientState, OpenOperation},
+    workload::{DrawnOperation, number},
 };
 
 impl Simulation {
@@ -72,37 +73,39 @@ impl Simulation {
     }
 
     /// `seed_key` identifies the operation for its random draws.
-    #[inline]
-    pub(super) fn submit(&mut self, request: ClientOperation, seed_key: u64) {
-        let op = self.next_op;
-        self.next_op.0 = self.next_op.0.wrapping_add(1);
+    pub(super) fn submit(&mut self, request: &ClientOperation, seed_key: u64) {
         let server = match self.settings.sql() {
-            Some(_) => self.balance(&request),
+            Some(_) => self.balance(request),
             None => request.node.or_else(|| Some(self.route(request.client))),
         };
-        match server.filter(|node| self.is_coordinator_enough(&request, *node)) {
-            Some(node) => self.answer_at_once((op, seed_key), request, node),
-            None => self.open_operation((op, seed_key), request, server),
+        let mut records = std::mem::take(&mut self.records);
+        let place = server.filter(|_| request.wait.is_none()).map(|node| (request.client, node, request.key));
+        let is_done = place.is_some_and(|place| match &request.action {
+            KeyOperation::Read => self.read_at_once(place, request.level, &mut records),
+            KeyOperation::Write { value, context: CausalContext::Last, stamp: None } => {
+                self.write_at_once(place, (value, request.level, seed_key), &mut records)
+            }
+            KeyOperation::Write { .. } | KeyOperation::Update(_) => false,
+        });
+        self.records = records;
+        if !is_done {
+            self.open_operation(request, server, seed_key);
         }
     }
 
     /// `server` is `None` if a balancer offers none.
-    #[inline(never)]
-    fn open_operation(
-        &mut self,
-        (op, seed_key): (OperationId, u64),
-        request: ClientOperation,
-        server: Option<NodeId>,
-    ) {
-        let ClientOperation { client, key, wait, .. } = request;
+    fn open_operation(&mut self, request: &ClientOperation, server: Option<NodeId>, seed_key: u64) {
+        let op = self.next_op;
+        self.next_op.0 = op.0.wrapping_add(1);
+        let ClientOperation { client, key, wait, .. } = *request;
         let node = server.unwrap_or(self.clients[client.index()].node);
         let level = request
             .level
-            .unwrap_or_else(|| self.clients[client.index()].level(&request.action, &self.settings));
+            .unwrap_or_else(|| self.clients[client.index()].level(request.action.kind(), &self.settings));
         let block_for = self.block_for(level, node);
-        let required = self.settings.protocol.required(block_for.count, &request, node);
-        let connect_timeout = self.connect_timeout(&request, node);
-        let action = SharedOperation::from(request.action);
+        let required = self.settings.protocol.required(block_for.count, request, node);
+        let connect_timeout = self.connect_timeout(request, node);
+        let action = SharedOperation::from(request.action.clone());
         self.record_with(|| EventKind::Asked {
             op,
             client,
@@ -223,7 +226,7 @@ impl Simulation {
         let conflicts = self.settings.conflict_resolution(open.key);
         let ClientState { session, last_commit, .. } = &mut self.clients[open.client.index()];
         match (&outcome, &open.version) {
-            (OperationOutcome::Found(held), _) => session.record_read(open.key, held, conflicts),
+            (OperationOutcome::Found(held), _) => session.record_read(open.key, held, || conflicts),
             (OperationOutcome::Written(_) | OperationOutcome::Waited { .. }, Some(version)) => {
                 session.record_write(version, conflicts);
                 let server = self.nodes[open.node.index()].replica.sql().zip(self.settings.sql());
@@ -274,7 +277,8 @@ impl Simulation {
         self.schedule_workload();
     }
 
-    #[inline]
+    #[expect(clippy::inline_always, reason = "as `record_step`")]
+    #[inline(always)]
     fn schedule_workload(&mut self) {
         let Some(spec) = &self.scenario.workload else { return };
         if let Some(at) = self.workload.next_time(spec, self.now) {
@@ -283,22 +287,37 @@ impl Simulation {
     }
 
     #[inline(never)]
-    pub(super) fn submit_workload_operation(&mut self, era: u32) {
+    pub(super) fn submit_workload_operation(&mut self, era: u32, records: &mut Vec<StepRecord>) {
         if !self.workload.running || era != self.workload.era {
             return;
         }
-        if let Some(mut request) = self.workload.next_operation(&self.scenario, &self.clients, &self.settings)
+        if let Some(drawn @ DrawnOperation { client, node, key, kind }) =
+            self.workload.next_operation(&self.scenario, &self.clients)
         {
-            if self.settings.leaderless().is_none() {
-                request.node = self.workload_node(&request);
+            let count = self.workload.submitted;
+            let is_done = node.is_some_and(|node| match kind {
+                OperationKind::Read => self.read_at_once((client, node, key), None, records),
+                OperationKind::Write => {
+                    !self.settings.kind(key).is_crdt()
+                        && self.write_at_once((client, node, key), (&number(count), None, count), records)
+                }
+            });
+            if !is_done {
+                self.recording(records, |simulation| simulation.submit_drawn(drawn, count));
             }
-            self.submit(request, self.workload.submitted);
         }
         self.schedule_workload();
     }
 
+    fn submit_drawn(&mut self, drawn: DrawnOperation, count: u64) {
+        let mut request = drawn.request(self.settings.kind(drawn.key), count);
+        if self.settings.leaderless().is_none() {
+            request.node = self.workload_node(&request);
+        }
+        self.submit(&request, count);
+    }
+
     /// No application writes to a standby by lot. Nor does a client of Redis: it asks for the primary first.
-    #[inline(never)]
     fn workload_node(&self, request: &ClientOperation) -> Option<NodeId> {
         let (mut node, kind) = (request.node, request.action.kind());
         if self.settings.sql().is_some() && node.is_some() && kind == OperationKind::Write {

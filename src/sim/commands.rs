@@ -1,6 +1,6 @@
 //! Applies commands.
 
-use std::{mem, sync::Arc};
+use std::sync::Arc;
 
 use crate::{
     action::{ClientChange, Command, HealTarget, SettingChange, WorkloadSwitch},
@@ -10,21 +10,32 @@ use crate::{
 };
 
 use super::{
-    CommandError, EventKind, Fact, Simulation, client::ClientState, command_check::matching_partitions,
+    CommandError, EventKind, Fact, Simulation, StepRecord, client::ClientState,
+    command_check::matching_partitions,
 };
 
 impl Simulation {
     /// Applies a command now, as one step. A refused command changes nothing and counts as no step.
     pub fn apply(&mut self, command: &Command, facts: &mut Vec<Fact>) -> Result<(), CommandError> {
+        self.with_facts(facts, |simulation, records| simulation.record_command(command, records))
+    }
+
+    /// As [`Self::apply`], but it appends records.
+    pub(crate) fn record_command(
+        &mut self,
+        command: &Command,
+        records: &mut Vec<StepRecord>,
+    ) -> Result<(), CommandError> {
         self.check_command(command)?;
         self.step += 1;
         self.forecasts.clear();
-        mem::swap(&mut self.facts, facts);
-        self.execute(command);
-        if command.changes_config() {
-            self.record(EventKind::ConfigChanged(Arc::new(command.clone())));
-        }
-        mem::swap(&mut self.facts, facts);
+        self.recording(records, |simulation| {
+            simulation.execute(command);
+            if command.changes_config() {
+                simulation.choose_shortcuts();
+                simulation.record(EventKind::ConfigChanged(Arc::new(command.clone())));
+            }
+        });
         Ok(())
     }
 
@@ -32,7 +43,7 @@ impl Simulation {
         match command {
             Command::Submit(request) => {
                 let seed_key = self.clients[request.client.index()].next_seed_key(request.client);
-                self.submit(request.clone(), seed_key);
+                self.submit(request, seed_key);
             }
             Command::AddKey(name) => {
                 Arc::make_mut(&mut self.keys).push(Arc::clone(name));

@@ -1,12 +1,21 @@
-//! Facts: the events of a run, in the past tense. The simulation writes them and never reads them.
+//! Facts: the events of a run, in the past tense. The simulation writes them as records, and never reads them.
+//!
+//! ```text
+//! record        its facts
+//! Read          Asked, Answered
+//! Write         Asked, Accepted, Stored, Answered      a Sent follows for each other replica
+//! Copy          Delivered, Stored, Sent
+//! Ack           Delivered
+//! Fact          itself                                 all other steps
+//! ```
 
 use std::sync::Arc;
 
 use crate::{
-    action::{ConsistencyLevel, SharedOperation},
-    base::{ClientId, KeyId, NodeId, OperationId, RunPosition},
-    data::{KeyState, Version},
-    protocol::{EventKind, OperationOutcome},
+    action::{ConsistencyLevel, KeyOperation},
+    base::{ClientId, KeyId, MessageId, NodeId, OperationId, RunPosition, SimTime, WriteId},
+    data::{CausalOrder, KeyState, Version},
+    protocol::{EventKind, MessageKind, OperationOutcome},
 };
 
 #[derive(Debug, Clone, PartialEq)]
@@ -15,51 +24,144 @@ pub struct Fact {
     pub kind: EventKind,
 }
 
-/// The fact [`EventKind::Asked`]. In a busy run most operations are *instant*: their replica answers in the same step. The ledger
-/// and the history take the facts of those together.
+/// What a step writes. Each of the four most frequent steps needs one record for all its facts.
+#[derive(Debug, Clone)]
+pub enum StepRecord {
+    Fact(Fact),
+    /// A read at level ONE has found this state at once.
+    Read(AskedOperation, KeyState),
+    /// A write at level ONE has made this version, and is acknowledged at once.
+    Write(AskedOperation, Arc<Version>, ReplacedWrite),
+    Copy(StoredCopy),
+    Ack(LateAck),
+}
+
+/// A client asks a replica.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct AskedOperation<'a> {
+pub struct AskedOperation {
     pub(crate) at: RunPosition,
     pub(crate) op: OperationId,
     pub(crate) client: ClientId,
     pub(crate) node: NodeId,
     pub(crate) key: KeyId,
-    pub(crate) level: ConsistencyLevel,
-    pub(crate) required: u16,
-    pub(crate) action: &'a SharedOperation,
 }
 
-impl<'a> AskedOperation<'a> {
-    #[inline]
-    pub(crate) fn of(fact: &'a Fact) -> Option<Self> {
-        let EventKind::Asked { op, client, node, key, level, required, ref action } = fact.kind else {
-            return None;
-        };
-        Some(Self { at: fact.at, op, client, node, key, level, required, action })
-    }
+/// The write that a replica held before, and the relation of the new one to it.
+pub type ReplacedWrite = Option<(WriteId, CausalOrder)>;
 
-    /// The step is a whole read, with this result.
-    #[inline]
-    pub(crate) fn instant_read(step: &'a [Fact]) -> Option<(Self, &'a KeyState)> {
-        let [asked, Fact { kind: EventKind::Answered { op, outcome: OperationOutcome::Found(found) }, .. }] =
-            step
-        else {
-            return None;
-        };
-        Some((Self::of(asked).filter(|it| it.op == *op && it.action.is_read())?, found))
-    }
-
-    /// The first four facts of the step are a whole write of this version. The third says that the replica has stored it.
-    #[inline]
-    pub(crate) fn instant_write(step: &'a [Fact]) -> Option<(Self, &'a Arc<Version>)> {
-        use EventKind::{Accepted, Answered, Stored};
-        let [asked, accepted, Fact { kind: Stored { .. }, .. }, answered, ..] = step else { return None };
-        let (write, Accepted { op, node, version }) = (Self::of(asked)?, &accepted.kind) else { return None };
-        let is_acknowledged = matches!(answered.kind,
-            Answered { op, outcome: OperationOutcome::Written(id) } if (op, id) == (write.op, version.id));
-        (is_acknowledged && (*op, *node) == (write.op, write.node)).then_some((write, version))
-    }
+/// A write arrives at a replica and wins there by its stamp. The replica acknowledges it.
+#[derive(Debug, Clone, Copy)]
+pub struct StoredCopy {
+    pub(crate) at: RunPosition,
+    pub(crate) message: MessageId,
+    pub(crate) from: NodeId,
+    pub(crate) to: NodeId,
+    pub(crate) op: OperationId,
+    pub(crate) key: KeyId,
+    pub(crate) write: WriteId,
+    pub(crate) over: ReplacedWrite,
+    pub(crate) ack: MessageId,
+    pub(crate) ack_arrives: SimTime,
 }
 
-/// A fact fills one line of the processor's cache.
-const _: () = assert!(size_of::<Fact>() <= 64);
+/// An acknowledgement arrives that its coordinator no longer waits for.
+#[derive(Debug, Clone, Copy)]
+pub struct LateAck {
+    pub(crate) at: RunPosition,
+    pub(crate) message: MessageId,
+    pub(crate) from: NodeId,
+    pub(crate) to: NodeId,
+    pub(crate) op: OperationId,
+}
+
+/// A record fills one line of the processor's cache.
+const _: () = assert!(size_of::<StepRecord>() <= 64);
+
+impl StepRecord {
+    /// The position right after its step.
+    #[inline]
+    pub(crate) fn at(&self) -> RunPosition {
+        match *self {
+            Self::Fact(Fact { at, .. })
+            | Self::Read(AskedOperation { at, .. }, _)
+            | Self::Write(AskedOperation { at, .. }, ..)
+            | Self::Copy(StoredCopy { at, .. })
+            | Self::Ack(LateAck { at, .. }) => at,
+        }
+    }
+
+    /// Visits its facts in their order.
+    #[inline]
+    pub(crate) fn visit_facts(&self, mut visit: impl FnMut(&Fact)) {
+        match self {
+            Self::Fact(fact) => visit(fact),
+            _ => self.make_facts(&mut |fact| visit(&fact)),
+        }
+    }
+
+    /// Appends its facts.
+    pub(crate) fn push_facts(&self, facts: &mut Vec<Fact>) {
+        self.make_facts(&mut |fact| facts.push(fact));
+    }
+
+    fn make_facts(&self, take: &mut dyn FnMut(Fact)) {
+        use EventKind::{Accepted, Answered, Asked, Delivered, Sent, Stored};
+        let asked = |&AskedOperation { op, client, node, key, .. }: &_, action: KeyOperation| Asked {
+            op,
+            client,
+            node,
+            key,
+            level: ConsistencyLevel::One,
+            required: 1,
+            action: action.into(),
+        };
+        let stored = |node, key, write, over| Stored {
+            node,
+            key,
+            write,
+            content: KeyState::digest_of_write(write),
+            over,
+        };
+        let mut add = |kind| take(Fact { at: self.at(), kind });
+        match *self {
+            Self::Fact(ref fact) => add(fact.kind.clone()),
+            Self::Read(ref read, ref found) => {
+                add(asked(read, KeyOperation::Read));
+                add(Answered { op: read.op, outcome: OperationOutcome::Found(found.clone()) });
+            }
+            Self::Write(ref write @ AskedOperation { op, node, key, .. }, ref version, over) => {
+                add(asked(write, KeyOperation::write(version.value.clone())));
+                add(Accepted { op, node, version: Arc::clone(version) });
+                add(stored(node, key, version.id, over));
+                add(Answered { op, outcome: OperationOutcome::Written(version.id) });
+            }
+            Self::Copy(StoredCopy {
+                message,
+                from,
+                to,
+                op,
+                key,
+                write,
+                over,
+                ack,
+                ack_arrives: arrives,
+                ..
+            }) => {
+                let (op, kind) = (Some(op), MessageKind::WriteAck);
+                add(Delivered { message, from, to, kind: MessageKind::Write, carries: Some(write), op });
+                add(stored(to, key, write, over));
+                add(Sent { message: ack, from: to, to: from, kind, carries: None, arrives, op });
+            }
+            Self::Ack(LateAck { message, from, to, op, .. }) => {
+                add(Delivered {
+                    message,
+                    from,
+                    to,
+                    kind: MessageKind::WriteAck,
+                    carries: None,
+                    op: Some(op),
+                });
+            }
+        }
+    }
+}

@@ -85,11 +85,6 @@ impl Simulation {
         self.nodes[node.index()].status
     }
 
-    /// Messages on their way, idle gossip included.
-    pub fn in_flight(&self) -> usize {
-        self.in_flight
-    }
-
     /// Operations that clients still wait for.
     pub fn open_operations(&self) -> usize {
         self.open.len()
@@ -109,6 +104,6 @@ impl Simulation {
         let logs: usize = self.nodes.iter().map(|node| node.replica.weight()).sum();
         let clients: usize = self.clients.iter().map(|client| 3 + client.session.weight()).sum();
         let slots = self.nodes.len() * self.keys.len();
-        (self.queue.len() + self.held_messages.len() + slots + logs + clients) as u64
+        self.queue.len() + (self.held_messages.len() + slots + logs + clients) as u64
     }
 }

@@ -46,14 +46,13 @@ pub(crate) enum InjectedBug {
     KeepsOldData,
     /// A primary does not notice that it is isolated.
     NeverStepsDown,
-    /// No bug. Like every other, it makes the simulation take no shortcuts.
-    NoShortcuts,
 }
 
 impl Simulation {
     /// The same simulation with a bug.
     pub(crate) fn with_bug(mut self, bug: InjectedBug) -> Self {
         self.injected_bug = Some(bug);
+        self.choose_shortcuts();
         self
     }
 

@@ -14,7 +14,7 @@
 use std::mem;
 
 use super::{
-    EventKind, ScheduledEvent, Simulation,
+    EventKind, ScheduledEvent, Simulation, StepRecord,
     forecast::{AwaitedChange, ChangeForecast},
 };
 use crate::{
@@ -37,11 +37,14 @@ const LUCKY_ROUNDS: usize = 3;
 const CENTURY: i64 = 100 * 365 * 86_400 * 1_000_000_000;
 
 impl AwaitedChange {
-    fn matches(self, fact: &EventKind) -> bool {
+    fn matches(self, record: &StepRecord) -> bool {
+        let StepRecord::Fact(fact) = record else {
+            return self == Self::Data && matches!(record, StepRecord::Write(..) | StepRecord::Copy(_));
+        };
         match self {
-            Self::Data => fact.changes_data(),
+            Self::Data => fact.kind.changes_data(),
             Self::Status => matches!(
-                fact,
+                fact.kind,
                 EventKind::Replication { .. }
                     | EventKind::LivenessChanged { .. }
                     | EventKind::HintStored { .. }
@@ -96,14 +99,14 @@ impl Simulation {
 
     /// Runs this copy until `end`, or until it finds the change or can rule it out.
     fn finds_change(&mut self, awaited: AwaitedChange, end: RunPosition) -> bool {
-        let (start, mut facts) = (self.step, mem::take(&mut self.facts));
-        while !facts.drain(..).any(|fact| awaited.matches(&fact.kind)) {
+        let (start, mut records) = (self.step, mem::take(&mut self.records));
+        while !records.drain(..).any(|record| awaited.matches(&record)) {
             let is_due = self.step < end.step && self.next_at().is_some_and(|at| at <= end.at);
             // The check may cost as much as many steps.
             if !is_due || (self.step - start).is_power_of_two() && self.rules_out(awaited) {
                 return false;
             }
-            self.step(&mut facts);
+            self.record_step(&mut records);
         }
         true
     }
@@ -113,7 +116,7 @@ impl Simulation {
         let is_data = awaited == AwaitedChange::Data;
         let has_leader = !self.settings.protocol.has_no_leader();
         let budget = if is_data && has_leader { STEP_BUDGET_WITH_LEADER } else { STEP_BUDGET.0 };
-        let last_step = self.step + budget + STEP_BUDGET.1 * self.queue.len() as u64;
+        let last_step = self.step + budget + STEP_BUDGET.1 * self.queue.len();
         self.round_finds_change(awaited, last_step)
             || is_data && self.election_may_change_data()
             || is_data && self.will_purge() && self.after_purge().luck_finds_change(awaited, last_step)

@@ -4,7 +4,7 @@
 
 use super::{
     DropReason, EventKind, NodeStatus, ScheduledEvent, Simulation,
-    message::{HeldMessage, MessageSummary, NetworkMessage},
+    message::{HeldMessage, MessageSummary, NetworkMessage, SentMessage},
 };
 use crate::{
     action::MessageFault,
@@ -25,19 +25,21 @@ impl Simulation {
         }
         let physical = self.clock(from);
         self.nodes[from.index()].replica.stamp_message(self.settings.clocks, physical);
-        let seed_key = (own_cause.unwrap_or(cause), attempt);
-        self.transmit((from, to, channel), MessageSummary { kind, carries, op }, seed_key, || body);
+        let label = MessageSummary { kind, carries, op };
+        let sent = self.transmit((from, to, channel), label, (own_cause.unwrap_or(cause), attempt), || body);
+        self.record_sent((from, to), label, sent);
     }
 
-    /// Draws the fate of a message, and puts it on its way with the sender's last timestamp.
-    #[inline]
+    /// Draws the fate of a message, and puts it on its way with the sender's last timestamp. The caller records that.
+    #[expect(clippy::inline_always, reason = "the message is then built where it stays")]
+    #[inline(always)]
     pub(super) fn transmit(
         &mut self,
         (from, to, channel): (NodeId, NodeId, Option<u8>),
         label: MessageSummary,
         (cause, attempt): (u64, u32),
         body: impl FnOnce() -> ProtocolMessage,
-    ) {
+    ) -> SentMessage {
         let name = MessageSeedKey { kind: label.kind as u64, cause, attempt: u64::from(attempt) };
         let DeliveryPlan { arrives, lost, duplicate } = match channel {
             Some(channel) => {
@@ -49,53 +51,44 @@ impl Simulation {
         let message =
             move |id| NetworkMessage { id, from, to, sent, lost, cause, stamp, label, body: body() };
         if let Some(copy) = duplicate {
-            return self.dispatch_twice(message(self.next_message), [copy, arrives]);
+            return self.schedule_with_copy(message(self.next_message), [copy, arrives]);
         }
-        let id = self.announce((from, to), label, arrives);
+        let id = self.next_message_id();
         self.schedule_arrival(arrives, || message(id));
+        (id, arrives)
     }
 
     #[cold]
-    fn dispatch_twice(&mut self, message: NetworkMessage, [copy, original]: [SimTime; 2]) {
-        self.dispatch(NetworkMessage { lost: false, ..message.clone() }, copy);
-        self.dispatch(message, original);
+    fn schedule_with_copy(&mut self, message: NetworkMessage, [copy, original]: [SimTime; 2]) -> SentMessage {
+        self.send_again(NetworkMessage { lost: false, ..message.clone() }, copy);
+        self.schedule_again(message, original)
     }
 
     /// Sends a message again, under the next id.
-    pub(super) fn dispatch(&mut self, message: NetworkMessage, arrives: SimTime) {
-        let (id, sent) = (self.announce((message.from, message.to), message.label, arrives), self.now);
+    pub(super) fn send_again(&mut self, message: NetworkMessage, arrives: SimTime) {
+        let NetworkMessage { from, to, label, .. } = message;
+        let sent = self.schedule_again(message, arrives);
+        self.record_sent((from, to), label, sent);
+    }
+
+    fn schedule_again(&mut self, message: NetworkMessage, arrives: SimTime) -> SentMessage {
+        let (id, sent) = (self.next_message_id(), self.now);
         self.schedule_arrival(arrives, || NetworkMessage { id, sent, ..message });
-    }
-
-    /// Records that a message is sent, and returns its id.
-    #[inline]
-    fn announce(
-        &mut self,
-        (from, to): (NodeId, NodeId),
-        label: MessageSummary,
-        arrives: SimTime,
-    ) -> MessageId {
-        let (message, MessageSummary { kind, carries, op }) = (self.next_message, label);
-        self.next_message.0 = message.0.wrapping_add(1);
-        self.in_flight += 1;
-        self.record_with(|| EventKind::Sent { message, from, to, kind, carries, arrives, op });
-        message
+        (id, arrives)
     }
 
     #[inline]
+    fn next_message_id(&mut self) -> MessageId {
+        let next = MessageId(self.next_message.0.wrapping_add(1));
+        std::mem::replace(&mut self.next_message, next)
+    }
+
+    #[inline]
+    pub(super) fn record_sent(&mut self, ends: (NodeId, NodeId), label: MessageSummary, sent: SentMessage) {
+        self.record_with(|| label.sent(ends, sent));
+    }
+
     pub(super) fn on_arrival(&mut self, message: &NetworkMessage) {
-        let has_no_obstacle =
-            !message.lost && self.partitions.active().is_empty() && self.stalled_connections.is_empty();
-        if has_no_obstacle && self.is_up(message.to) {
-            self.in_flight -= 1;
-            self.deliver(message);
-        } else {
-            self.pass_obstacles(message);
-        }
-    }
-
-    #[inline(never)]
-    fn pass_obstacles(&mut self, message: &NetworkMessage) {
         if !self.stalled_connections.is_empty()
             && let Some(patience) = self.settings.protocol.connection_timeout()
             && let Some(next) =
@@ -103,7 +96,6 @@ impl Simulation {
         {
             return self.schedule_arrival(next, || message.clone());
         }
-        self.in_flight -= 1;
         let target = &mut self.nodes[message.to.index()];
         let reason = if message.lost {
             Some(DropReason::Lost)
@@ -143,7 +135,7 @@ impl Simulation {
             && let Some(next) = self.stalled_connections.stall(message, self.now, patience)
             && message.label.carries.is_some()
         {
-            self.dispatch(NetworkMessage { lost: false, ..message.clone() }, next);
+            self.send_again(NetworkMessage { lost: false, ..message.clone() }, next);
         }
     }
 
@@ -152,26 +144,20 @@ impl Simulation {
         self.record(EventKind::Dropped { message: id, from, to, kind, carries, reason });
     }
 
-    #[inline]
     pub(super) fn deliver(&mut self, message: &NetworkMessage) {
-        let &NetworkMessage { id, from, to, label: MessageSummary { kind, carries, op }, .. } = message;
-        self.record_with(|| EventKind::Delivered { message: id, from, to, kind, carries, op });
         if self.tracks_knowledge {
             self.record_knowledge(message);
         }
+        let &NetworkMessage { id, from, to, cause, stamp, label, ref body, .. } = message;
+        let MessageSummary { kind, carries, op } = label;
+        self.record_with(|| EventKind::Delivered { message: id, from, to, kind, carries, op });
         #[cfg(test)]
         if self.deliver_with_bug(message) {
             return;
         }
-        if !self.handle_at_once(message) {
-            self.hand_to_replica(message);
+        if !self.is_idle_gossip(message) {
+            self.run_replica(to, cause, ReplicaEvent::Message { from, body, stamp: Some(stamp) });
         }
-    }
-
-    #[inline(never)]
-    fn hand_to_replica(&mut self, message: &NetworkMessage) {
-        let &NetworkMessage { from, to, cause, stamp, ref body, .. } = message;
-        self.run_replica(to, cause, ReplicaEvent::Message { from, body, stamp: Some(stamp) });
     }
 
     pub(super) fn find_held(&self, id: MessageId) -> Option<usize> {
@@ -196,7 +182,7 @@ impl Simulation {
         let Some((mut message, due, held)) = self.take(id) else { return };
         let (now, ends) = (self.now, (message.from, message.to));
         if fault == MessageFault::Duplicate {
-            self.dispatch(message.clone(), due.max(now));
+            self.send_again(message.clone(), due.max(now));
         }
         let arrives = match fault {
             MessageFault::Deliver => Some(now),

@@ -1,10 +1,9 @@
 //! The event queue: small keys over a slab of payloads. Events of one instant leave in the order of their arrival.
 //!
 //! ```text
-//!   fresh    the events of the last step, unsorted until the next one          their delays are still being computed
-//!   wheel    64 short sorted lists, one for each half millisecond from now     most messages
-//!   heap     what is due later, or finds its list long                         timers, bursts
-//!   pages    of 67 ms each, unsorted until they are due                        what a full heap need not sort yet
+//!   wheel    sorted lists, one for each 33 µs of the next 67 ms      most messages of a busy run; few lists have two
+//!   heap     what is due later, or finds its list long               timers, bursts, and all events of a small queue
+//!   pages    of 67 ms each, unsorted until they are due              what a full heap need not sort yet
 //! ```
 //!
 //! Varghese and Lauck, "Hashed and hierarchical timing wheels" (SOSP 1987).
@@ -14,52 +13,61 @@ use std::{
     collections::{BTreeMap, BinaryHeap},
 };
 
-use crate::base::{PushWith, SimTime};
+use crate::base::SimTime;
 
 #[derive(Debug, Clone)]
 pub struct EventQueue<T> {
     /// The earliest of all keys.
     first: QueueKey,
-    fresh: Vec<QueueKey>,
-    wheel: TimingWheel,
+    wheel: Option<Box<TimingWheel>>,
     /// Its first key is earlier than every page.
     heap: BinaryHeap<Reverse<QueueKey>>,
-    pages: QueuePages,
-    /// The number of events so far.
+    pages: BTreeMap<u64, Vec<Reverse<QueueKey>>>,
+    /// The number of events that have come, and of those that have left.
     pushed: u64,
-    slab: Vec<Option<T>>,
-    free: Vec<u32>,
+    popped: u64,
+    slots: Vec<QueueSlot<T>>,
+    /// The first of the free slots.
+    free: u32,
 }
 
-type QueuePages = BTreeMap<u64, Vec<Reverse<QueueKey>>>;
-
-/// From the highest bits to the lowest: the time, the number of earlier events, the slot in the slab.
+/// From the highest bits to the lowest: the time, the number of earlier events, the slot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct QueueKey(u128);
+
+#[derive(Debug, Clone)]
+struct QueueSlot<T> {
+    key: QueueKey,
+    /// The next slot in its list of the wheel, or the next free one.
+    next: u32,
+    payload: Option<T>,
+}
 
 #[derive(Debug, Clone)]
 struct TimingWheel {
     /// The tick of the last event that has left the queue.
     tick: u64,
-    /// The first key of each list.
-    heads: [QueueKey; TICKS],
+    /// The first slot of each list.
+    heads: [u32; TICKS],
     /// One bit for each list that is not empty.
-    filled: u64,
-    /// By slot: the key after that one in its list.
-    links: Vec<QueueKey>,
+    filled: [u64; TICKS / 64],
+    len: usize,
 }
 
 /// Later than every key.
 const NO_KEY: QueueKey = QueueKey(u128::MAX);
+const NO_SLOT: u32 = u32::MAX;
 /// Leaves 38 bits to count events.
 const SLOT_BITS: u32 = 26;
-const TICK_BITS: u32 = 19;
-const TICKS: usize = 64;
+const TICK_BITS: u32 = 15;
+const TICKS: usize = 2_048;
 const PAGE_BITS: u32 = 26;
 /// Later events (after 292 years) are due at this time.
 const MAX_TIME: u64 = (1 << 63) - 1;
-/// A new key passes at most this many in its list.
-const MAX_WALK: usize = 8;
+/// A new key passes at most this many in its list: each costs a look at a large slot.
+const MAX_WALK: usize = 2;
+/// A queue gets its wheel once it has this many slots.
+const SLOTS_WITHOUT_WHEEL: usize = if cfg!(test) { 6 } else { 24 };
 /// A heap of this size takes only the events of its first page.
 const FULL_HEAP: usize = if cfg!(test) { 4 } else { 1_024 };
 
@@ -92,107 +100,112 @@ fn earlier(one: QueueKey, other: QueueKey) -> QueueKey {
 }
 
 impl TimingWheel {
-    /// Inserts a key that is newer than all others. Returns false if it does not fit.
+    /// Inserts a key that is newer than all others. Returns the slot after it in its list; `None` if it does not fit.
     #[inline]
-    fn insert(&mut self, key: QueueKey) -> bool {
-        if key.tick().wrapping_sub(self.tick) >= TICKS as u64 {
-            return false;
-        }
-        let mut link = &mut self.heads[key.list()];
-        for _ in 0..MAX_WALK {
-            let next = *link;
-            if key.at() < next.at() {
-                *link = key;
-                self.links[key.slot() as usize] = next;
-                self.filled |= 1 << key.list();
-                return true;
-            }
-            link = &mut self.links[next.slot() as usize];
-        }
-        false
+    fn insert<T>(&mut self, key: QueueKey, slots: &mut [QueueSlot<T>]) -> Option<u32> {
+        (key.tick().wrapping_sub(self.tick) < TICKS as u64).then_some(())?;
+        let head = self.heads[key.list()];
+        let next = if slots.get(head as usize).is_some_and(|head| head.key.at() <= key.at()) {
+            insert_after(head, key, slots)?
+        } else {
+            self.filled[key.list() / 64] |= 1 << (key.list() % 64);
+            std::mem::replace(&mut self.heads[key.list()], key.slot())
+        };
+        self.len += 1;
+        Some(next)
     }
 
-    /// Time has come to this key. Returns false if the wheel did not have it.
+    /// Time has come to this key; `next` follows it if it is in a list. Returns false if it is in none.
     #[inline]
-    fn advance(&mut self, key: QueueKey) -> bool {
+    fn advance(&mut self, key: QueueKey, next: u32) -> bool {
         self.tick = key.tick();
-        let head = &mut self.heads[key.list()];
-        let is_here = *head == key;
+        let is_here = self.heads[key.list()] == key.slot();
         if is_here {
-            *head = self.links[key.slot() as usize];
-            self.filled ^= u64::from(head.at() == NO_KEY.at()) << key.list();
+            self.heads[key.list()] = next;
+            self.filled[key.list() / 64] ^= u64::from(next == NO_SLOT) << (key.list() % 64);
+            self.len -= 1;
         }
         is_here
     }
 
+    /// The first slot of the first list from `now` on that is not empty.
     #[inline]
-    fn first(&self) -> QueueKey {
-        let now = u32::try_from(self.tick % TICKS as u64).unwrap_or(0);
-        self.heads[(now + self.filled.rotate_right(now).trailing_zeros()) as usize % TICKS]
+    fn first(&self, now: usize) -> u32 {
+        let (mut list, mut bits) = (now, self.filled[now / 64] >> (now % 64));
+        while bits == 0 && self.len > 0 {
+            list = (list / 64 + 1) * 64 % TICKS;
+            bits = self.filled[list / 64];
+        }
+        self.heads[(list + bits.trailing_zeros() as usize) % TICKS]
     }
+}
 
-    fn keys(&self) -> impl Iterator<Item = QueueKey> {
-        let is_key = |key: &QueueKey| *key != NO_KEY;
-        let next = move |key: &QueueKey| Some(self.links[key.slot() as usize]).filter(is_key);
-        let heads = self.heads.iter().copied().take_while(|_| self.filled != 0).filter(is_key);
-        heads.flat_map(move |head| std::iter::successors(Some(head), next))
+/// As [`TimingWheel::insert`], for a key that is not earlier than the first of its list.
+#[inline(never)]
+fn insert_after<T>(mut before: u32, key: QueueKey, slots: &mut [QueueSlot<T>]) -> Option<u32> {
+    for _ in 0..MAX_WALK {
+        let next = slots[before as usize].next;
+        if slots.get(next as usize).is_none_or(|next| key.at() < next.key.at()) {
+            slots[before as usize].next = key.slot();
+            return Some(next);
+        }
+        before = next;
     }
+    None
 }
 
 impl<T> Default for EventQueue<T> {
     fn default() -> Self {
-        // Enough for a small cluster.
-        const SLOTS: usize = 16;
-        let wheel =
-            TimingWheel { tick: 0, heads: [NO_KEY; TICKS], filled: 0, links: Vec::with_capacity(SLOTS) };
-        let (heap, pages) = (BinaryHeap::with_capacity(SLOTS), BTreeMap::new());
-        let (slab, free) = (Vec::with_capacity(SLOTS), Vec::with_capacity(SLOTS));
-        Self { first: NO_KEY, fresh: Vec::with_capacity(SLOTS), wheel, heap, pages, pushed: 0, slab, free }
+        let (heap, slots) = (BinaryHeap::with_capacity(12), Vec::with_capacity(12));
+        let (first, pages) = (NO_KEY, BTreeMap::new());
+        Self { first, wheel: None, heap, pages, pushed: 0, popped: 0, slots, free: NO_SLOT }
     }
 }
 
 impl<T> EventQueue<T> {
-    /// Returns the slot in the slab. No event may be due before one that has left.
+    /// Returns the slot. No event may be due before one that has left.
     #[inline]
     pub fn push(&mut self, at: SimTime, payload: T) -> u32 {
         self.push_with(at, || payload)
     }
 
     /// As [`Self::push`]; a large payload is built where it stays.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "as `PushWith`")]
+    #[inline(always)]
     pub(crate) fn push_with(&mut self, at: SimTime, payload: impl FnOnce() -> T) -> u32 {
-        let slot = self.reserve(at);
-        self.slab[slot as usize].get_or_insert_with(payload);
-        slot
-    }
-
-    /// Enters a key for an empty slot.
-    #[inline]
-    fn reserve(&mut self, at: SimTime) -> u32 {
-        let slot = self.free.pop().unwrap_or_else(|| self.add_slot());
-        let low = self.pushed << SLOT_BITS | u64::from(slot);
-        self.pushed += 1;
+        let index = if self.free == NO_SLOT { self.add_slot() } else { self.free };
+        let low = self.pushed << SLOT_BITS | u64::from(index);
         let key = QueueKey(u128::from(at.0.min(MAX_TIME)) << 64 | u128::from(low));
-        self.first = earlier(self.first, key);
-        self.fresh.push_with(|| key);
-        slot
+        (self.first, self.pushed) = (earlier(self.first, key), self.pushed + 1);
+        let next = self.wheel.as_mut().and_then(|wheel| wheel.insert(key, &mut self.slots));
+        let next = next.unwrap_or_else(|| self.push_far(key));
+        let slot = &mut self.slots[index as usize];
+        (self.free, slot.next, slot.key) = (slot.next, next, key);
+        slot.payload.get_or_insert_with(payload);
+        index
     }
 
     #[cold]
     fn add_slot(&mut self) -> u32 {
-        let slot = u32::try_from(self.slab.len()).ok().filter(|slot| slot >> SLOT_BITS == 0);
-        self.slab.push(None);
-        self.wheel.links.push(NO_KEY);
+        let slot = u32::try_from(self.slots.len()).ok().filter(|slot| slot >> SLOT_BITS == 0);
+        self.slots.push(QueueSlot { key: NO_KEY, next: NO_SLOT, payload: None });
+        if self.slots.len() == SLOTS_WITHOUT_WHEEL {
+            // No key fits before the next event leaves.
+            let (tick, heads, filled) = (u64::MAX / 2, [NO_SLOT; TICKS], [0; TICKS / 64]);
+            self.wheel = Some(Box::new(TimingWheel { tick, heads, filled, len: 0 }));
+        }
         slot.expect("fewer than 67 million events are pending")
     }
 
+    /// Returns the slot after this key in its list: it has none.
     #[inline(never)]
-    fn push_far(heap: &mut BinaryHeap<Reverse<QueueKey>>, pages: &mut QueuePages, key: QueueKey) {
-        if heap.len() >= FULL_HEAP && heap.peek().is_some_and(|first| key.page() > first.0.page()) {
-            pages.entry(key.page()).or_default().push(Reverse(key));
+    fn push_far(&mut self, key: QueueKey) -> u32 {
+        if self.heap.len() >= FULL_HEAP && key.page() > self.first_in_heap().page() {
+            self.pages.entry(key.page()).or_default().push(Reverse(key));
         } else {
-            heap.push(Reverse(key));
+            self.heap.push(Reverse(key));
         }
+        NO_SLOT
     }
 
     fn first_in_heap(&self) -> QueueKey {
@@ -206,34 +219,28 @@ impl<T> EventQueue<T> {
 
     #[inline]
     pub fn pop(&mut self) -> Option<(SimTime, T)> {
-        let (at, slot) = self.pop_key()?;
+        let (at, slot) = self.pop_slot()?;
         Some((at, self.take_slot(slot)?))
     }
 
-    /// The second half of [`Self::pop`]. Apart from its time, a large payload is copied once less.
-    #[inline]
-    pub(crate) fn take_slot(&mut self, slot: u32) -> Option<T> {
-        self.free.push_with(|| slot);
-        self.slab[slot as usize].take()
-    }
-
-    /// The time and the slot of the next event.
-    #[inline]
-    pub(crate) fn pop_key(&mut self) -> Option<(SimTime, u32)> {
+    /// The first half of [`Self::pop`]: a large payload stays in its slot. The caller must take it before the next push.
+    #[expect(clippy::inline_always, reason = "every step begins with it")]
+    #[inline(always)]
+    pub(crate) fn pop_slot(&mut self) -> Option<(SimTime, u32)> {
         let (key, at) = (self.first, self.next_at()?);
-        // The key is fresh if neither the wheel nor the heap has it.
-        if !self.wheel.advance(key) && self.first_in_heap() == key {
+        let next = std::mem::replace(&mut self.slots[key.slot() as usize].next, self.free);
+        (self.free, self.popped) = (key.slot(), self.popped + 1);
+        if !self.wheel.as_mut().is_some_and(|wheel| wheel.advance(key, next)) {
             self.pop_far();
         }
-        // The order of insertion decides between events of one instant.
-        for &fresh in &self.fresh {
-            if fresh != key && !self.wheel.insert(fresh) {
-                Self::push_far(&mut self.heap, &mut self.pages, fresh);
-            }
-        }
-        self.fresh.clear();
-        self.first = earlier(self.wheel.first(), self.first_in_heap());
+        let near = self.wheel.as_ref().and_then(|wheel| self.slots.get(wheel.first(key.list()) as usize));
+        self.first = earlier(near.map_or(NO_KEY, |slot| slot.key), self.first_in_heap());
         Some((at, key.slot()))
+    }
+
+    #[inline]
+    pub(crate) fn take_slot(&mut self, slot: u32) -> Option<T> {
+        self.slots[slot as usize].payload.take()
     }
 
     #[inline(never)]
@@ -245,42 +252,45 @@ impl<T> EventQueue<T> {
         }
     }
 
-    fn keys(&self) -> impl Iterator<Item = QueueKey> {
-        let far = self.heap.iter().chain(self.pages.values().flatten()).map(|key| key.0);
-        self.wheel.keys().chain(far).chain(self.fresh.iter().copied())
-    }
-
     /// Removes a payload that matches, and returns it with its time. Searches all of them.
     pub(crate) fn take(&mut self, wanted: impl Fn(&T) -> bool) -> Option<(SimTime, T)> {
-        let key = self.keys().find(|key| self.get(key.slot()).is_some_and(&wanted))?;
-        self.heap = self.keys().filter(|other| *other != key).map(Reverse).collect();
-        (self.wheel.heads, self.wheel.filled, self.pages) = ([NO_KEY; TICKS], 0, BTreeMap::new());
-        self.fresh.clear();
-        self.first = self.first_in_heap();
-        Some((key.at(), self.take_slot(key.slot())?))
+        let slot = self.slots.iter_mut().find(|slot| slot.payload.as_ref().is_some_and(&wanted))?;
+        let taken = (slot.key.at(), slot.payload.take()?);
+        (slot.next, self.free, self.popped) = (self.free, slot.key.slot(), self.popped + 1);
+        self.heap =
+            self.slots.iter().filter(|slot| slot.payload.is_some()).map(|slot| Reverse(slot.key)).collect();
+        (self.first, self.pages) = (self.first_in_heap(), BTreeMap::new());
+        if let Some(wheel) = &mut self.wheel {
+            (wheel.heads, wheel.filled, wheel.len) = ([NO_SLOT; TICKS], [0; TICKS / 64], 0);
+        }
+        Some(taken)
     }
 
-    pub(crate) fn len(&self) -> usize {
-        self.slab.len() - self.free.len()
+    pub(crate) fn len(&self) -> u64 {
+        self.pushed - self.popped
     }
 
     /// The largest number of events that were pending at once.
     pub(crate) fn slot_count(&self) -> usize {
-        self.slab.len()
+        self.slots.len()
     }
 
     pub(crate) fn get(&self, slot: u32) -> Option<&T> {
-        self.slab.get(slot as usize)?.as_ref()
+        self.slots.get(slot as usize)?.payload.as_ref()
+    }
+
+    pub(crate) fn get_mut(&mut self, slot: u32) -> Option<&mut T> {
+        self.slots.get_mut(slot as usize)?.payload.as_mut()
     }
 
     /// Pending payloads by slot.
     pub(crate) fn slots(&self) -> impl Iterator<Item = (u32, &T)> {
-        (0..).zip(&self.slab).filter_map(|(slot, payload)| Some((slot, payload.as_ref()?)))
+        (0..).zip(&self.slots).filter_map(|(index, slot)| Some((index, slot.payload.as_ref()?)))
     }
 
     /// Pending payloads with their times, in no particular order: sort before a result depends on it.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (SimTime, &T)> {
-        self.keys().filter_map(|key| Some((key.at(), self.get(key.slot())?)))
+        self.slots.iter().filter_map(|slot| Some((slot.key.at(), slot.payload.as_ref()?)))
     }
 }
 
@@ -293,7 +303,7 @@ mod tests {
     proptest! {
         #[test]
         fn leaves_in_order_of_time_then_of_arrival(
-            steps in prop::collection::vec((0..9_usize, prop_oneof![0..6_u64, 0..500_u64, 0..1_u64 << 25, 0..1_u64 << 29, Just(u64::MAX)], 0..12_usize), 0..120),
+            steps in prop::collection::vec((0..9_usize, prop_oneof![0..6_u64, 0..500_u64, 0..1_u64 << 17, 0..1_u64 << 25, 0..1_u64 << 29, Just(u64::MAX)], 0..12_usize), 0..120),
         ) {
             let mut queue = EventQueue::default();
             let (mut now, mut count) = (SimTime::ZERO, 0);
@@ -312,7 +322,7 @@ mod tests {
                 }
                 for _ in 0..left {
                     let first = pending.iter().min().copied();
-                    prop_assert_eq!((queue.next_at(), queue.len()), (first.map(|(at, _)| at), pending.len()));
+                    prop_assert_eq!((queue.next_at(), queue.len()), (first.map(|(at, _)| at), pending.len() as u64));
                     prop_assert_eq!(queue.pop(), first);
                     pending.retain(|payload| Some(*payload) != first);
                     now = first.map_or(now, |(at, _)| at);

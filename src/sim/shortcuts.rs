@@ -4,7 +4,7 @@
 //! ```text
 //! a read at ONE      the coordinator answers from its own copy
 //! a write at ONE     the coordinator stores it, answers, and sends it to the other replicas
-//! a write arrives    the replica stores it and acknowledges
+//! a write arrives    it has the later stamp: the replica stores it and acknowledges
 //! a late ack         nothing happens
 //! a round of gossip  the replica sends its contents
 //! gossip, no news    nothing happens
@@ -13,115 +13,216 @@
 #[cfg(test)]
 mod tests;
 
-use std::sync::Arc;
+use std::{mem, sync::Arc};
 
-use super::{EventKind, NetworkMessage, OperationOutcome, Simulation, message::MessageSummary};
+use super::{
+    AskedOperation, Fact, LateAck, NetworkMessage, ScheduledEvent, Simulation, StepRecord, StoredCopy,
+    message::MessageSummary,
+};
 use crate::{
-    action::{
-        AntiEntropy, CausalContext, ClientOperation, ConsistencyLevel::One, DigestKind, KeyOperation,
-        LeaderlessPolicy, SharedOperation, WritePropagation,
-    },
-    base::{ClientId, KeyId, NodeId, OperationId},
-    data::{ClockKind, KeyState, MergeOutcome, Value, Version},
-    protocol::{CorrelationId, MessageKind, ProtocolMessage, leaderless::LeaderlessMessage},
+    action::{AntiEntropy, ConsistencyLevel, DigestKind, OperationKind, WritePropagation},
+    base::{ClientId, KeyId, NodeId, PushWith},
+    data::{ClockKind, ConflictResolution, KeyState, Value, Version},
+    protocol::{MessageKind, ProtocolMessage, leaderless::LeaderlessMessage},
 };
 
+/// A group of shortcuts, and its index in [`Simulation::shortcuts`].
+#[derive(Debug, Clone, Copy)]
+pub(super) enum ShortcutKind {
+    Messages,
+    Reads,
+    Writes,
+}
+
 impl Simulation {
-    /// The rules, if shortcuts may apply. Logical clocks count every message, so they need the general way.
-    #[inline]
-    fn plain_policy(&self) -> Option<&LeaderlessPolicy> {
+    /// Works out which shortcuts the settings allow. Logical clocks count every message, so they allow none.
+    pub(super) fn choose_shortcuts(&mut self) {
+        let is_plain = self.settings.clocks == ClockKind::Physical
+            && self.network.never_duplicates()
+            && !self.tracks_knowledge;
         #[cfg(test)]
-        if self.injected_bug.is_some() {
-            return None;
-        }
-        self.settings.leaderless().filter(|_| self.settings.clocks == ClockKind::Physical)
+        let is_plain = is_plain && self.injected_bug.is_none();
+        let is_direct = self.settings.propagation == WritePropagation::Direct;
+        self.shortcuts = self.settings.leaderless().filter(|_| is_plain).map_or([false; 3], |policy| {
+            let reads = policy.tombstones.is_none() && !policy.repairs_every_read();
+            [true, reads, is_direct && policy.hints.is_none() && policy.retransmit.is_none()]
+        });
     }
 
-    /// True if [`Self::answer_at_once`] may perform this operation at `node`.
     #[inline]
-    pub(super) fn is_coordinator_enough(&self, request: &ClientOperation, node: NodeId) -> bool {
-        let Some(policy) = self.plain_policy() else { return false };
-        let (client, key) = (&self.clients[request.client.index()], request.key);
-        let is_plain = match &request.action {
-            KeyOperation::Read => policy.tombstones.is_none() && !policy.repairs_every_read(),
-            KeyOperation::Write { value, stamp: None, .. } => {
-                self.settings.conflict_resolution(key).uses_timestamps()
-                    && !value.is_tombstone()
-                    && policy.hints.is_none()
-                    && policy.retransmit.is_none()
-                    && self.settings.propagation == WritePropagation::Direct
-                    && self.waiting_operations == 0
-                    && !self.replica_at(node).leaderless().holds_back()
+    fn allows(&self, kind: ShortcutKind) -> bool {
+        self.shortcuts[kind as usize]
+    }
+
+    /// Performs the event in this slot of the queue. Returns false, and leaves it there, if it needs the general way.
+    #[inline(always)]
+    pub(super) fn take_shortcut(&mut self, slot: u32, records: &mut Vec<StepRecord>) -> bool {
+        use LeaderlessMessage::{Write, WriteAck};
+        let message = match self.queue.get(slot) {
+            Some(ScheduledEvent::Arrival(message)) => message,
+            Some(&ScheduledEvent::WorkloadOperation { era }) => {
+                mem::forget(self.queue.take_slot(slot));
+                self.submit_workload_operation(era, records);
+                return true;
             }
-            KeyOperation::Write { .. } | KeyOperation::Update(_) => false,
+            _ => return false,
         };
-        is_plain
-            && client.policy.guarantees.is_empty()
-            && request.level.unwrap_or_else(|| client.level(&request.action, &self.settings)) == One
-            && request.wait.is_none()
-            && self.is_up(node)
-            && self.is_owner(node, key)
+        let &NetworkMessage { id, from, to, lost, .. } = message;
+        if !self.allows(ShortcutKind::Messages) || lost || !self.is_up(to) || self.partitions.blocks(from, to)
+        {
+            return false;
+        }
+        match message.body {
+            ProtocolMessage::Leaderless(WriteAck { op, .. })
+                if !self.replica_at(to).leaderless().awaits_acks(op) =>
+            {
+                // It owns nothing, so it needs no call of `drop`.
+                mem::forget(self.queue.take_slot(slot));
+                records.push_with(|| {
+                    StepRecord::Ack(LateAck { at: self.position(), message: id, from, to, op })
+                });
+                true
+            }
+            ProtocolMessage::Leaderless(Write {
+                key,
+                held: KeyState::One(ref version),
+                instead_of: None,
+                ..
+            }) if is_plain(version)
+                && self.is_owner(to, key)
+                && self.simply_wins(to, key, version.stamp.time) =>
+            {
+                self.store_copy(slot, records);
+                true
+            }
+            _ => false,
+        }
     }
 
-    #[inline]
-    pub(super) fn answer_at_once(
+    /// Stores and acknowledges the write in this slot of the queue.
+    #[inline(never)]
+    fn store_copy(&mut self, slot: u32, records: &mut Vec<StepRecord>) {
+        let Some(ScheduledEvent::Arrival(message)) = self.queue.get_mut(slot) else { return };
+        let NetworkMessage { id, from, to, cause, .. } = *message;
+        let ProtocolMessage::Leaderless(LeaderlessMessage::Write { op, key, ref mut held, attempt, .. }) =
+            message.body
+        else {
+            return;
+        };
+        let KeyState::One(version) = mem::take(held) else { return };
+        // Without its version the message owns nothing.
+        mem::forget(self.queue.take_slot(slot));
+        let label = MessageSummary { kind: MessageKind::WriteAck, carries: None, op: Some(op) };
+        let body = || LeaderlessMessage::WriteAck { op, attempt }.into();
+        let (ack, ack_arrives) = self.transmit((to, from, None), label, (cause, attempt), body);
+        let (at, write, over) =
+            (self.position(), version.id, self.nodes[to.index()].replica.overwrite(version));
+        records.push_with(|| {
+            StepRecord::Copy(StoredCopy { at, message: id, from, to, op, key, write, over, ack, ack_arrives })
+        });
+    }
+
+    /// The next operation, if its replica alone performs it. `level` is that of the request.
+    #[expect(clippy::inline_always, reason = "each caller knows the kind")]
+    #[inline(always)]
+    fn instant_operation(
+        &self,
+        kind: OperationKind,
+        (client, node, key): (ClientId, NodeId, KeyId),
+        level: Option<ConsistencyLevel>,
+    ) -> Option<AskedOperation> {
+        let state = &self.clients[client.index()];
+        let is_instant =
+            self.allows(if kind == OperationKind::Read { ShortcutKind::Reads } else { ShortcutKind::Writes })
+                && state.policy.guarantees.is_empty()
+                && matches!(
+                    level.unwrap_or_else(|| state.level(kind, &self.settings)),
+                    ConsistencyLevel::One
+                )
+                && self.is_up(node)
+                && self.is_owner(node, key);
+        is_instant.then(|| AskedOperation { at: self.position(), op: self.next_op, client, node, key })
+    }
+
+    /// True if a write with a stamp of this time replaces the state of `key` at `node`, and changes nothing else.
+    #[expect(clippy::inline_always, reason = "as `record_step`")]
+    #[inline(always)]
+    fn simply_wins(&self, node: NodeId, key: KeyId, time: i64) -> bool {
+        let is_later = match self.held(node, key) {
+            KeyState::One(held) => held.stamp.time < time,
+            held => held.is_empty(),
+        };
+        is_later
+            && self.settings.conflict_resolution(key).uses_timestamps()
+            && self.waiting_operations == 0
+            && !self.replica_at(node).leaderless().holds_back()
+    }
+
+    /// Returns false if the read needs the general way.
+    #[expect(clippy::inline_always, reason = "as `record_step`")]
+    #[inline(always)]
+    pub(super) fn read_at_once(
         &mut self,
-        (op, cause): (OperationId, u64),
-        ClientOperation { client, key, action, .. }: ClientOperation,
-        node: NodeId,
-    ) {
-        let asked = |action| EventKind::Asked { op, client, node, key, level: One, required: 1, action };
-        if let KeyOperation::Write { value, context, .. } = &action {
-            self.record_with(|| asked(SharedOperation::compact(&action)));
-            return self.write_at_once((op, cause), (client, node, key), value, context);
-        }
-        self.record_with(|| asked(SharedOperation::read()));
+        place @ (client, node, key): (ClientId, NodeId, KeyId),
+        level: Option<ConsistencyLevel>,
+        records: &mut Vec<StepRecord>,
+    ) -> bool {
+        let Some(read) = self.instant_operation(OperationKind::Read, place, level) else { return false };
+        self.next_op.0 = read.op.0.wrapping_add(1);
         let (replica, session) =
             (&self.nodes[node.index()].replica, &mut self.clients[client.index()].session);
-        let found = replica.held(key).clone();
+        let found = replica.held(key);
         session.observe_clock(replica.last_timestamp());
-        session.record_read(key, &found, self.settings.conflict_resolution(key));
-        self.record_with(|| EventKind::Answered { op, outcome: OperationOutcome::Found(found) });
+        session.record_read(key, found, || self.settings.conflict_resolution(key));
+        records.push_with(|| StepRecord::Read(read, found.clone()));
+        true
     }
 
+    /// The same for [`KeyOperation::write`](crate::action::KeyOperation::write). `cause` identifies it for its random draws.
     #[inline(never)]
-    fn write_at_once(
+    pub(super) fn write_at_once(
         &mut self,
-        (op, cause): (OperationId, u64),
-        (client, node, key): (ClientId, NodeId, KeyId),
-        value: &Value,
-        context: &CausalContext,
-    ) {
+        place @ (client, node, key): (ClientId, NodeId, KeyId),
+        (value, level, cause): (&Value, Option<ConsistencyLevel>, u64),
+        records: &mut Vec<StepRecord>,
+    ) -> bool {
         let (id, clock, nodes) = (self.next_write, self.clock(node), self.placement().nodes);
-        self.next_write.0 += 1;
+        let write = self.instant_operation(OperationKind::Write, place, level);
+        let Some(write @ AskedOperation { at, op, .. }) =
+            write.filter(|_| !value.is_tombstone() && self.simply_wins(node, key, clock.0))
+        else {
+            return false;
+        };
+        (self.next_op.0, self.next_write.0) = (op.0.wrapping_add(1), id.0 + 1);
         let (replica, session) =
             (&mut self.nodes[node.index()].replica, &mut self.clients[client.index()].session);
-        let seen = (*context != CausalContext::None).then(|| session.context_for(key, context));
-        let version = Arc::new(replica.next_plain_version((id, key, value.clone()), seen, clock, nodes));
+        let version = Arc::new(replica.next_plain_version(
+            (id, key, value.clone()),
+            session.context(key),
+            clock,
+            nodes,
+        ));
         session.observe_clock(version.stamp);
-        session.record_write(&version, self.settings.conflict_resolution(key));
-        self.record_with(|| EventKind::Accepted { op, node, version: Arc::clone(&version) });
-        let held = KeyState::One(version);
-        self.store_at_once(node, key, &held);
-        self.record_with(|| EventKind::Answered { op, outcome: OperationOutcome::Written(id) });
-        let mut others = std::mem::take(&mut self.receivers);
+        session.record_write(&version, ConflictResolution::LastWriteWins);
+        let over = replica.overwrite(Arc::clone(&version));
+        records.push_with(|| StepRecord::Write(write, Arc::clone(&version), over));
+        let mut others = mem::take(&mut self.receivers);
         self.placement().list_owners(key, &mut others);
-        if self.tracks_knowledge && others.len() > 1 {
-            self.nodes[node.index()].knowledge.record_request((CorrelationId::Op(op), key, &held));
-        }
         let label = MessageSummary { kind: MessageKind::Write, carries: Some(id), op: Some(op) };
         for to in others.iter().copied().filter(|to| *to != node) {
-            let write = || {
-                LeaderlessMessage::Write { op, key, held: held.clone(), attempt: 0, instead_of: None }.into()
-            };
-            self.transmit((node, to, None), label, (cause, 0), write);
+            let held = || KeyState::One(Arc::clone(&version));
+            let body =
+                || LeaderlessMessage::Write { op, key, held: held(), attempt: 0, instead_of: None }.into();
+            let sent = self.transmit((node, to, None), label, (cause, 0), body);
+            records.push_with(|| StepRecord::Fact(Fact { at, kind: label.sent((node, to), sent) }));
         }
         self.receivers = others;
+        true
     }
 
     /// Opens a round of anti-entropy. Returns false if it needs the general way.
     pub(super) fn gossip_at_once(&mut self, node: NodeId, settings: AntiEntropy) -> bool {
-        let is_plain = self.plain_policy().is_some() && settings.digest == DigestKind::Full;
+        let is_plain = self.allows(ShortcutKind::Messages) && settings.digest == DigestKind::Full;
         let (nodes, parts) = (self.placement().nodes, self.nodes[node.index()].replica.leaderless_parts());
         let Some((replica, store)) = parts.filter(|_| is_plain) else { return false };
         let contents = store.shared_contents();
@@ -131,54 +232,26 @@ impl Simulation {
         let label = MessageSummary { kind: MessageKind::Sync, carries, op: None };
         for to in peers {
             let sync = || LeaderlessMessage::Sync { round, exchange, contents: Arc::clone(&contents) }.into();
-            self.transmit((node, to, None), label, (round, 0), sync);
+            let sent = self.transmit((node, to, None), label, (round, 0), sync);
+            self.record_sent((node, to), label, sent);
         }
         true
     }
 
-    /// Handles a delivered message. Returns false if it needs the general way.
+    /// True for gossip that repeats what its receiver holds.
     #[inline]
-    pub(super) fn handle_at_once(&mut self, message: &NetworkMessage) -> bool {
-        let &NetworkMessage { from, to, cause, .. } = message;
-        let (ProtocolMessage::Leaderless(body), Some(_)) = (&message.body, self.plain_policy()) else {
+    pub(super) fn is_idle_gossip(&self, NetworkMessage { to, body, .. }: &NetworkMessage) -> bool {
+        let ProtocolMessage::Leaderless(LeaderlessMessage::Sync { contents, .. }) = body else {
             return false;
         };
-        let replica = self.nodes[to.index()].replica.leaderless();
-        let is_plain = |version: &Version| version.dependencies.is_none() && !version.value.is_tombstone();
-        match *body {
-            LeaderlessMessage::WriteAck { op, .. } => !replica.awaits_acks(op),
-            LeaderlessMessage::Sync { ref contents, .. } => {
-                !replica.holds_back() && self.replica_at(to).store().holds_exactly(contents)
-            }
-            LeaderlessMessage::Write { op, key, ref held, attempt, instead_of: None }
-                if matches!(held, KeyState::One(version) if is_plain(version))
-                    && !replica.holds_back()
-                    && self.waiting_operations == 0
-                    && self.is_owner(to, key) =>
-            {
-                self.store_at_once(to, key, held);
-                let label = MessageSummary { kind: MessageKind::WriteAck, carries: None, op: Some(op) };
-                let ack = || LeaderlessMessage::WriteAck { op, attempt }.into();
-                self.transmit((to, from, None), label, (cause, attempt), ack);
-                true
-            }
-            _ => false,
-        }
+        let replica = self.replica_at(*to);
+        self.allows(ShortcutKind::Messages)
+            && !replica.leaderless().holds_back()
+            && replica.store().holds_exactly(contents)
     }
+}
 
-    /// Merges a single version into a replica's store.
-    fn store_at_once(&mut self, node: NodeId, key: KeyId, held: &KeyState) {
-        let KeyState::One(version) = held else { return };
-        let (write, replica) = (version.id, &mut self.nodes[node.index()].replica);
-        match replica.merge(key, held, self.settings.conflict_resolution(key)) {
-            MergeOutcome::Unchanged => {}
-            MergeOutcome::Rejected { winner, relation } => {
-                self.record(EventKind::Rejected { node, key, write, winner, relation });
-            }
-            MergeOutcome::Stored { over } => {
-                let content = replica.held(key).digest();
-                self.record_with(|| EventKind::Stored { node, key, write, content, over });
-            }
-        }
-    }
+#[inline]
+fn is_plain(version: &Version) -> bool {
+    version.dependencies.is_none() && !version.value.is_tombstone()
 }

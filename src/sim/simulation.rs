@@ -20,7 +20,7 @@ use crate::{
 #[cfg(test)]
 use super::injected_bug::InjectedBug;
 use super::{
-    DisplayNames, EventKind, EventQueue, Fact,
+    DisplayNames, EventKind, EventQueue, Fact, StepRecord,
     client::{ClientState, OpenOperation},
     connections::StalledConnections,
     forecast::ForecastCache,
@@ -62,8 +62,8 @@ pub struct Simulation {
     pub(super) next_op: OperationId,
     pub(super) next_write: WriteId,
     pub(super) next_message: MessageId,
-    /// Messages on their way, idle gossip included.
-    pub(super) in_flight: usize,
+    /// By [`ShortcutKind`](super::shortcuts::ShortcutKind): true if the settings allow it.
+    pub(super) shortcuts: [bool; 3],
     pub(super) workload: WorkloadGenerator,
     /// Used by chain replication only: the process that decides the order of its replicas.
     pub(crate) master: ChainMaster,
@@ -74,8 +74,8 @@ pub struct Simulation {
     pub(super) tracks_knowledge: bool,
     /// An upper bound for the operations that wait for a replica to become eligible.
     pub(super) waiting_operations: usize,
-    /// The facts of the current step; its caller takes them.
-    pub(super) facts: Vec<Fact>,
+    /// The records of the current step; its caller takes them.
+    pub(super) records: Vec<StepRecord>,
     /// Lists that keep their memory between steps.
     pub(super) scratch: Vec<ReplicaOutput>,
     pub(super) receivers: Vec<NodeId>,
@@ -177,17 +177,18 @@ impl Simulation {
             next_op: OperationId(0),
             next_write: WriteId(0),
             next_message: MessageId(0),
-            in_flight: 0,
+            shortcuts: [false; 3],
             workload: WorkloadGenerator::new(workload_seed),
             master: ChainMaster::new(count),
             tracks_knowledge: false,
             waiting_operations: 0,
-            facts: Vec::new(),
+            records: Vec::new(),
             scratch: Vec::new(),
             receivers: Vec::new(),
             #[cfg(test)]
             injected_bug: None,
         };
+        simulation.choose_shortcuts();
         simulation.put_initial_values();
         simulation.start_gossip();
         simulation.start_replicas();
@@ -238,7 +239,7 @@ impl Simulation {
         for node in self.node_ids() {
             self.run_replica(node, 0, ReplicaEvent::Start);
         }
-        debug_assert!(self.facts.is_empty(), "to set a timer is no fact");
+        debug_assert!(self.records.is_empty(), "to set a timer is no fact");
     }
 
     /// Sets every replica's gossip timer, each at its own phase.
@@ -274,25 +275,56 @@ impl Simulation {
         self.queue.next_at()
     }
 
-    /// Performs the next event; false if there is none.
+    /// Performs the next event and appends its facts; false if there is none.
     pub fn step(&mut self, facts: &mut Vec<Fact>) -> bool {
-        let Some((at, slot)) = self.queue.pop_key() else { return false };
-        self.now = at;
-        self.step += 1;
-        mem::swap(&mut self.facts, facts);
+        self.with_facts(facts, Self::record_step)
+    }
+
+    /// Appends the facts of the records that `act` writes.
+    pub(super) fn with_facts<T>(
+        &mut self,
+        facts: &mut Vec<Fact>,
+        act: impl FnOnce(&mut Self, &mut Vec<StepRecord>) -> T,
+    ) -> T {
+        let mut records = mem::take(&mut self.records);
+        let result = act(self, &mut records);
+        for record in records.drain(..) {
+            if let StepRecord::Fact(fact) = record { facts.push(fact) } else { record.push_facts(facts) }
+        }
+        self.records = records;
+        result
+    }
+
+    /// As [`Self::step`], but quicker: it appends records.
+    #[expect(clippy::inline_always, reason = "most steps are hardly longer than a call")]
+    #[inline(always)]
+    pub fn record_step(&mut self, records: &mut Vec<StepRecord>) -> bool {
+        let Some((at, slot)) = self.queue.pop_slot() else { return false };
+        (self.now, self.step) = (at, self.step + 1);
+        if !self.take_shortcut(slot, records) {
+            self.recording(records, |simulation| simulation.perform_event(slot));
+        }
+        true
+    }
+
+    /// Appends the records that `act` writes to the simulation's own list.
+    #[inline(never)]
+    pub(super) fn recording(&mut self, records: &mut Vec<StepRecord>, act: impl FnOnce(&mut Self)) {
+        mem::swap(&mut self.records, records);
+        act(self);
+        mem::swap(&mut self.records, records);
+    }
+
+    fn perform_event(&mut self, slot: u32) {
         match self.queue.take_slot(slot) {
-            // By reference: a message is large, and hardly ever kept.
             Some(ScheduledEvent::Arrival(ref message)) => self.on_arrival(message),
-            Some(ScheduledEvent::WorkloadOperation { era }) => self.submit_workload_operation(era),
             Some(ScheduledEvent::Gossip(node)) => self.gossip(node),
             Some(ScheduledEvent::Timer { node, life, timer }) => self.on_timer(node, life, timer),
             Some(ScheduledEvent::Timeout(op)) => self.on_timeout(op),
             Some(ScheduledEvent::ReadRetry(op)) => self.retry_read(op),
             Some(ScheduledEvent::HealthCheck) => self.check_health(),
-            None => {}
+            Some(ScheduledEvent::WorkloadOperation { .. }) | None => {}
         }
-        mem::swap(&mut self.facts, facts);
-        true
     }
 
     /// Performs every event up to and including `time`, then sets the clock to it. A time in the past changes
@@ -429,6 +461,6 @@ impl Simulation {
     #[inline(always)]
     pub(super) fn record_with(&mut self, kind: impl FnOnce() -> EventKind) {
         let at = self.position();
-        self.facts.push_with(|| Fact { at, kind: kind() });
+        self.records.push_with(|| StepRecord::Fact(Fact { at, kind: kind() }));
     }
 }

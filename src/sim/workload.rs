@@ -2,7 +2,7 @@
 
 use super::client::ClientState;
 use crate::{
-    action::{CausalContext, ClientOperation, ClusterSettings, KeyOperation, RoutingPolicy},
+    action::{ClientOperation, KeyOperation, OperationKind, RoutingPolicy},
     base::{ClientId, KeyId, NodeId, RandomPurpose, RandomStream, Seed, SimTime},
     data::{CrdtUpdate, Value, ValueKind},
     scenario::{Scenario, WorkloadSpec},
@@ -47,36 +47,52 @@ impl WorkloadGenerator {
         &mut self,
         scenario: &Scenario,
         clients: &[ClientState],
-        settings: &ClusterSettings,
-    ) -> Option<ClientOperation> {
+    ) -> Option<DrawnOperation> {
         let (spec, count, stream) = (scenario.workload.as_ref()?, scenario.clients.len(), &mut self.stream);
         self.submitted += 1;
-        let reads = stream.hits(spec.reads);
+        let kind = if stream.hits(spec.reads) { OperationKind::Read } else { OperationKind::Write };
         let drawn = stream.index(count);
         let node = NodeId::at(stream.index(scenario.replicas.len()));
         // The next client replaces one that has left.
-        let client = (drawn..count).chain(0..drawn).find(|index| !clients[*index].has_left)?;
+        let client = if clients[drawn].has_left {
+            (drawn..count).chain(0..drawn).find(|index| !clients[*index].has_left)?
+        } else {
+            drawn
+        };
         // A client with a load balancer goes where that sends it.
         let node = (clients[client].policy.effective_route() == RoutingPolicy::Fixed).then_some(node);
-        let key = pick_key(spec, stream);
-        let action = if reads { KeyOperation::Read } else { change(settings.kind(key), self.submitted) };
-        Some(ClientOperation { client: ClientId::at(client), node, key, action, level: None, wait: None })
+        Some(DrawnOperation { client: ClientId::at(client), node, key: pick_key(spec, stream), kind })
     }
 }
 
-/// Operation number `count` writes that number, increments a counter, or adds or removes one of a few numbers in a set.
-fn change(kind: ValueKind, count: u64) -> KeyOperation {
-    let number = |number: u64| Value::Number(i64::try_from(number).unwrap_or(i64::MAX));
-    match kind {
-        ValueKind::Value | ValueKind::Register(_) => {
-            KeyOperation::Write { value: number(count), context: CausalContext::Last, stamp: None }
-        }
-        ValueKind::GrowCounter | ValueKind::Counter => KeyOperation::Update(CrdtUpdate::Increment(1)),
-        ValueKind::Set if count.is_multiple_of(3) => {
-            KeyOperation::Update(CrdtUpdate::Remove(number(count % 8)))
-        }
-        ValueKind::Set => KeyOperation::Update(CrdtUpdate::Add(number(count % 8))),
+/// An operation of the workload. Its number decides what it writes.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct DrawnOperation {
+    pub(super) client: ClientId,
+    pub(super) node: Option<NodeId>,
+    pub(super) key: KeyId,
+    pub(super) kind: OperationKind,
+}
+
+impl DrawnOperation {
+    /// Operation number `count` writes that number, increments a counter, or adds or removes one of a few numbers in a set.
+    pub(super) fn request(self, value: ValueKind, count: u64) -> ClientOperation {
+        let Self { client, node, key, kind } = self;
+        let action = match value {
+            _ if kind == OperationKind::Read => KeyOperation::Read,
+            ValueKind::Value | ValueKind::Register(_) => KeyOperation::write(number(count)),
+            ValueKind::GrowCounter | ValueKind::Counter => KeyOperation::Update(CrdtUpdate::Increment(1)),
+            ValueKind::Set if count.is_multiple_of(3) => {
+                KeyOperation::Update(CrdtUpdate::Remove(number(count % 8)))
+            }
+            ValueKind::Set => KeyOperation::Update(CrdtUpdate::Add(number(count % 8))),
+        };
+        ClientOperation { client, node, key, action, level: None, wait: None }
     }
+}
+
+pub(super) fn number(count: u64) -> Value {
+    Value::Number(i64::try_from(count).unwrap_or(i64::MAX))
 }
 
 /// Uniform, or by Zipf's law for a skewed workload.

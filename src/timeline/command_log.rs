@@ -10,10 +10,14 @@ use crate::{
     base::{OperationId, PartitionId, RunPosition, Seed, SimTime},
     check::{Anomalies, ConditionJudge, Ledger, Meters, Verdict, run_history::RunHistory},
     scenario::Scenario,
-    sim::{CommandError, Fact, Simulation},
+    sim::{CommandError, Simulation, StepRecord},
 };
 
-use super::keyframes::{FactJournal, Keyframe, Keyframes, RunState};
+use super::{
+    journal::FactJournal,
+    keyframes::{Keyframe, Keyframes},
+    run_state::RunState,
+};
 
 /// A command and the position `at` which it was given. A journal leaves out the fields that a replay finds again.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -32,9 +36,9 @@ pub struct LoggedCommand {
 impl LoggedCommand {
     /// `simulation` must have come to the step of the command.
     #[inline(never)]
-    pub(super) fn repeat(&self, simulation: &mut Simulation, facts: &mut Vec<Fact>) {
+    pub(super) fn repeat(&self, simulation: &mut Simulation, records: &mut Vec<StepRecord>) {
         simulation.advance_clock(self.at.at);
-        let repeated = simulation.apply(&self.command, facts);
+        let repeated = simulation.record_command(&self.command, records);
         debug_assert!(repeated.is_ok(), "a logged command is accepted again: {self:?}");
     }
 }
@@ -97,8 +101,6 @@ pub struct Timeline {
     pub(super) end: RunPosition,
     pub(super) keyframes: Keyframes,
     pub(super) journal: FactJournal,
-    /// The journal has every fact of its window up to this step.
-    pub(super) journal_end: u64,
     pub(super) undone: Vec<LoggedCommand>,
     pub(super) branches: Vec<Branch>,
     /// Counts changes of the past: see [`Self::generation`].
@@ -131,7 +133,6 @@ impl Timeline {
             end: at,
             keyframes: Keyframes::new(beginning),
             journal,
-            journal_end: at.step,
             undone: Vec::new(),
             branches: Vec::new(),
             generation: 0,
@@ -319,16 +320,14 @@ impl Timeline {
         let (at, op) = (self.position(), self.live.simulation.next_op());
         let overlaps = matches!(&command, Command::Submit(it) if self.live.simulation.is_waiting(it.client));
         let start = self.journal.page().len();
-        self.live.simulation.apply(&command, self.journal.page())?;
-        let facts = self.journal.newest().len() - start;
+        self.live.simulation.record_command(&command, self.journal.page())?;
         if self.cursor < self.log.len() || self.end.step > at.step {
             self.branch_off(at);
         }
         self.undone.clear();
         self.log.push(LoggedCommand { at, op, command, cause, overlaps });
         self.cursor = self.log.len();
-        // A branch may have reopened the last page.
-        self.record_step(self.journal.newest().len() - facts);
+        self.record_step(start);
         if self.log.len() > self.max_commands {
             self.prune_log();
         }
@@ -381,17 +380,17 @@ impl Timeline {
         self.note_change(self.cursor);
         self.log.truncate(self.cursor);
         self.keyframes.truncate_after(at.step);
-        self.journal.truncate_after(at.step);
         self.anomalies_at_end = None;
         self.generation += 1;
         self.end = at;
     }
 
-    /// Records the last step; its facts begin at `start` in the journal's page.
+    /// Follows the last step; its records begin at `start` in the journal's page.
+    #[expect(clippy::inline_always, reason = "most steps are hardly longer than a call")]
+    #[inline(always)]
     fn record_step(&mut self, start: usize) {
-        self.live.observe_step(&self.journal.newest()[start..]);
+        self.journal.end_step(start, |records| self.live.observe_step(records));
         let here = self.position();
-        self.journal_end = here.step;
         // No time runs backwards from one step to the next.
         if here.step > self.end.step {
             self.end = here;
@@ -408,16 +407,19 @@ impl Timeline {
 
     /// Performs the next step if it is due by `limit`.
     pub fn step_within(&mut self, limit: SimTime) -> bool {
-        if self.next_at().is_none_or(|at| at > limit) {
+        let is_command = self.next_is_command();
+        let next_at =
+            if is_command { Some(self.log[self.cursor].at.at) } else { self.simulation().next_at() };
+        if next_at.is_none_or(|at| at > limit) {
             return false;
         }
-        let is_command = self.next_is_command();
-        let start = self.journal.page().len();
+        let page = self.journal.page();
+        let start = page.len();
         if is_command {
-            self.log[self.cursor].repeat(&mut self.live.simulation, self.journal.page());
+            self.log[self.cursor].repeat(&mut self.live.simulation, page);
             self.cursor += 1;
         } else {
-            self.live.simulation.step(self.journal.page());
+            self.live.simulation.record_step(page);
         }
         self.record_step(start);
         true

@@ -1,98 +1,15 @@
 //! Keyframes: copies of the complete state, so that a seek re-executes few steps. They are close together near the
 //! playhead, far apart elsewhere, and never more than a fixed number. Larger states are copied less often, so that copying
 //! stays a small part of the cost of a run. Most runs never go back, so a seek adds the closer ones on its way.
-//!
-//! The journal has the newest facts of a run. After a seek to an earlier time the timeline derives the facts there again,
-//! from a keyframe and the log.
-//!
-//! ```text
-//!   ████ │ ████ │ ████ │ … │ ██░░    facts are written straight into the newest page; when it is full, the oldest
-//!                                    is emptied and written next, while it is still in the cache
-//! ```
 
-use std::{collections::VecDeque, sync::Arc};
+use std::sync::Arc;
 
+use super::run_state::RunState;
 use crate::{
-    base::{Prefetch, RunPosition, Seed, SimTime},
-    check::{Ledger, Meters, run_history::Recorder},
+    base::{RunPosition, Seed, SimTime},
     scenario::Scenario,
-    sim::{AskedOperation, EventKind, Fact, Simulation},
+    sim::Simulation,
 };
-
-/// The complete state at one position: enough to continue the run.
-#[derive(Debug, Clone)]
-pub struct RunState {
-    pub simulation: Simulation,
-    pub ledger: Ledger,
-    pub meters: Meters,
-    /// The newest part of its history.
-    pub recorder: Recorder,
-}
-
-impl RunState {
-    pub(super) fn new(simulation: Simulation) -> Self {
-        let (meters, recorder) = (Meters::default(), Recorder::of_newest());
-        Self { ledger: Ledger::new(&simulation), simulation, meters, recorder }
-    }
-
-    /// Records the facts of one step.
-    #[inline]
-    pub(super) fn observe_step(&mut self, facts: &[Fact]) {
-        let is_operation = matches!(facts.first(), Some(Fact { kind: EventKind::Asked { .. }, .. }));
-        let observed = if is_operation { self.observe_instant_operation(facts) } else { 0 };
-        for fact in &facts[observed..] {
-            // Each frequent kind gets a copy of `observe` with only its own cases.
-            #[expect(clippy::match_same_arms, reason = "the copies differ")]
-            match fact.kind {
-                EventKind::Sent { .. } => self.observe(fact),
-                EventKind::Delivered { .. } => self.observe(fact),
-                EventKind::Stored { .. } => self.observe(fact),
-                _ => self.observe_any(fact),
-            }
-        }
-        self.ledger.end_step(facts, &self.simulation);
-        if let Some(last) = facts.last() {
-            self.meters.end_step(last.at.at, &self.ledger);
-        }
-    }
-
-    #[expect(clippy::inline_always, reason = "each caller knows the kind of the fact")]
-    #[inline(always)]
-    fn observe(&mut self, fact: &Fact) {
-        self.ledger.observe(fact, &self.simulation);
-        self.meters.observe(fact, &self.ledger);
-        self.recorder.observe(fact, &self.simulation, &self.ledger);
-    }
-
-    #[inline(never)]
-    fn observe_any(&mut self, fact: &Fact) {
-        self.observe(fact);
-    }
-
-    /// Returns the number of facts that it has taken: none, unless the replica answered at once.
-    #[inline(never)]
-    fn observe_instant_operation(&mut self, facts: &[Fact]) -> usize {
-        let Self { simulation, ledger, meters, recorder } = self;
-        let taken = if let Some((read, found)) = AskedOperation::instant_read(facts) {
-            let staleness = ledger.observe_instant_read((&read, found), simulation);
-            recorder.observe_instant_read((&read, found), staleness, simulation);
-            2
-        } else if let Some((write, version)) = AskedOperation::instant_write(facts) {
-            ledger.observe_instant_write((&write, version), &facts[2], simulation);
-            recorder.observe_instant_write((&write, version), simulation);
-            4
-        } else {
-            return 0;
-        };
-        meters.observe(&facts[taken - 1], ledger);
-        taken
-    }
-
-    /// The size of a clone, in units of about fifty bytes.
-    pub(super) fn weight(&self) -> u64 {
-        self.simulation.weight() + self.ledger.weight() + self.recorder.weight()
-    }
-}
 
 #[derive(Debug, Clone)]
 pub(super) struct Keyframe {
@@ -256,121 +173,6 @@ impl Keyframes {
         let kept = self.frames.partition_point(|frame| frame.step() <= step).max(1);
         self.frames.truncate(kept);
         self.next = 0;
-    }
-}
-
-#[derive(Debug, Clone, Default)]
-pub struct FactJournal {
-    /// The full pages, oldest first; each has whole steps. Clones share them.
-    pages: VecDeque<Arc<Vec<Fact>>>,
-    newest: Vec<Fact>,
-    /// Every fact from there on is here.
-    complete_since: RunPosition,
-}
-
-/// Facts in a page: 16 kilobytes, which fit into the processor's first cache.
-const PAGE_SIZE: usize = 256;
-const MAX_PAGES: usize = 192;
-
-impl FactJournal {
-    /// The page to which the next step appends its facts.
-    #[inline]
-    pub(super) fn page(&mut self) -> &mut Vec<Fact> {
-        if self.newest.len() >= PAGE_SIZE {
-            self.start_page();
-        }
-        &mut self.newest
-    }
-
-    #[inline(never)]
-    fn start_page(&mut self) {
-        self.pages.push_back(Arc::new(std::mem::take(&mut self.newest)));
-        if self.pages.len() == MAX_PAGES {
-            self.newest = self.pages.pop_front().and_then(Arc::into_inner).unwrap_or_default();
-            clear_page(&mut self.newest);
-            self.complete_since = self.pages[0][0].at;
-        }
-        // The last step may exceed the page a little.
-        self.newest.reserve(PAGE_SIZE + PAGE_SIZE / 16);
-    }
-
-    /// The facts of the newest page.
-    #[inline]
-    pub(super) fn newest(&self) -> &[Fact] {
-        &self.newest
-    }
-
-    /// Visits the facts after `step`, oldest first.
-    #[inline]
-    pub fn visit_after(&self, step: u64, mut visit: impl FnMut(&Fact)) {
-        let is_new = |fact: &&Fact| fact.at.step > step;
-        let (old, new) =
-            self.newest.split_at(self.newest.len() - self.newest.iter().rev().take_while(is_new).count());
-        if old.is_empty() {
-            let first = self.pages.partition_point(|page| !page.last().as_ref().is_some_and(is_new));
-            self.pages.range(first..).flat_map(|page| page.iter()).filter(is_new).for_each(&mut visit);
-        }
-        new.iter().for_each(visit);
-    }
-
-    pub fn len(&self) -> usize {
-        self.pages.iter().map(|page| page.len()).sum::<usize>() + self.newest.len()
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.pages.is_empty() && self.newest.is_empty()
-    }
-
-    /// The window's facts, oldest first.
-    pub fn facts(&self) -> impl DoubleEndedIterator<Item = &Fact> {
-        self.pages.iter().flat_map(|page| page.iter()).chain(&self.newest)
-    }
-
-    /// The position from which on no fact is missing.
-    pub fn complete_since(&self) -> RunPosition {
-        self.complete_since
-    }
-
-    /// A copy with the facts up to `step`.
-    pub(super) fn until(&self, step: u64) -> Self {
-        let mut copy = self.clone();
-        copy.truncate_after(step);
-        copy
-    }
-
-    /// Forgets everything after `step`.
-    pub(super) fn truncate_after(&mut self, step: u64) {
-        if self.newest.first().is_none_or(|first| first.at.step > step) {
-            self.pages.retain(|page| page[0].at.step <= step);
-            self.newest = self.pages.pop_back().map(Arc::unwrap_or_clone).unwrap_or_default();
-        }
-        self.newest.truncate(self.newest.partition_point(|fact| fact.at.step <= step));
-    }
-
-    /// Forgets everything; the next facts come after `from`.
-    pub(super) fn restart(&mut self, from: RunPosition) {
-        self.pages.clear();
-        self.newest.clear();
-        self.newest.reserve(PAGE_SIZE);
-        self.complete_since = from;
-    }
-}
-
-/// As `clear`, but quicker.
-fn clear_page(page: &mut Vec<Fact>) {
-    for fact in &*page {
-        if let EventKind::Accepted { version, .. } = &fact.kind {
-            version.prefetch();
-        }
-    }
-    for fact in page.drain(..) {
-        // These own nothing, so they need no call of `drop`.
-        if matches!(
-            fact.kind,
-            EventKind::Sent { .. } | EventKind::Delivered { .. } | EventKind::Stored { .. }
-        ) {
-            std::mem::forget(fact);
-        }
     }
 }
 

@@ -38,15 +38,15 @@ impl KnowledgeReplay {
             simulation.track_knowledge();
             ReplayProgress { simulation, origin, cursor: frame.cursor }
         });
-        let mut facts = Vec::new();
+        let mut records = Vec::new();
         for step in simulation.position().step..playhead {
             if let Some(logged) = line.log.get(*cursor).filter(|logged| logged.at.step == step) {
-                logged.repeat(simulation, &mut facts);
+                logged.repeat(simulation, &mut records);
                 *cursor += 1;
             } else {
-                simulation.step(&mut facts);
+                simulation.record_step(&mut records);
             }
-            facts.clear();
+            records.clear();
         }
         (simulation, frame.step() == 0)
     }

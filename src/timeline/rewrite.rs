@@ -126,13 +126,9 @@ impl Timeline {
     ) -> TimelineRewrite {
         let mut keyframes = self.keyframes.clone();
         keyframes.truncate_after(parted);
-        let mut line = Self {
-            journal: self.journal.until(parted),
-            journal_end: self.journal_end.min(parted),
-            ..Self::from_keyframe(self.seed, keyframes.get(0).clone())
-        };
-        line.keyframes = keyframes;
-        line.load(line.keyframes.index_at_step(parted), parted);
+        let beginning = Self::from_keyframe(self.seed, keyframes.get(0).clone());
+        let mut line = Self { journal: self.journal.clone(), keyframes, ..beginning };
+        line.load(line.keyframes.index_at_step(parted), (self.position().step, parted));
         (line.log, line.end) = (log[..line.cursor].to_vec(), line.position());
         TimelineRewrite { began: line.position().at, line, log, to, kind }
     }

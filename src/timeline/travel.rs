@@ -88,7 +88,7 @@ impl Timeline {
     pub fn seek_within(&mut self, to: RunPosition, steps: &mut usize) -> bool {
         let frame = self.keyframes.index_at_step(to.step);
         if to < self.position() || self.is_far(to.step) {
-            self.load(frame, to.step);
+            self.load(frame, (self.position().step, to.step));
         }
         let near =
             Some(to.step.saturating_sub(NEAR_STEPS)).filter(|near| *near > self.position().step + INTERVAL);
@@ -117,17 +117,28 @@ impl Timeline {
     /// Like [`Self::seek_within`].
     pub fn seek_time_within(&mut self, time: SimTime, steps: &mut usize) -> bool {
         let frame = self.keyframes.index_at_time(time);
-        let step = self.keyframes.get(frame).step();
-        if time < self.position().at || self.is_far(step) {
-            self.load(frame, step);
+        let start = self.keyframes.get(frame).step();
+        if time < self.position().at || self.is_far(start) {
+            // The step of the target is unknown as yet. Mostly it lies far enough after the keyframe.
+            self.load(frame, (self.position().step, start + INTERVAL));
         }
-        while *steps > 0 && self.step_within(time) {
-            *steps -= 1;
+        self.run_within(time, steps);
+        let step = self.position().step;
+        if *steps > 0 && frame > 0 && self.journal.complete_since().step == start && step < start + INTERVAL {
+            self.load_without_journal(self.keyframe_with_lookback(step));
+            self.run_within(time, steps);
         }
         if *steps > 0 {
             self.rest_until(time);
         }
         *steps > 0
+    }
+
+    /// Performs the steps due by `time`, at most `steps`, and subtracts them.
+    fn run_within(&mut self, time: SimTime, steps: &mut usize) {
+        while *steps > 0 && self.step_within(time) {
+            *steps -= 1;
+        }
     }
 
     /// Replays the line between two times, at most `steps` steps and not beyond its end: the journal of the result has all
@@ -162,12 +173,12 @@ impl Timeline {
         self.keyframes.get(self.keyframe_with_lookback(to)).step() > self.position().step + MAX_SEEK_REPLAY
     }
 
-    /// Moves the playhead to a keyframe on the way to the step `to`. If the journal does not reach the keyframe, it is
-    /// restarted, so that it never has a gap.
-    pub(super) fn load(&mut self, index: usize, to: u64) {
+    /// Moves the playhead to a keyframe on the way to the step `to`. The journal is complete up to `journal_end`. If that
+    /// is before the keyframe, it is restarted, so that it never has a gap.
+    pub(super) fn load(&mut self, index: usize, (journal_end, to): (u64, u64)) {
         let step = self.keyframes.get(index).step();
         self.journal.truncate_after(step);
-        if self.journal.is_empty() || self.journal_end < step {
+        if self.journal.is_empty() || journal_end < step {
             self.load_without_journal(self.keyframe_with_lookback(to));
         } else {
             self.load_state(index);
@@ -187,7 +198,6 @@ impl Timeline {
         let frame = self.keyframes.resume_at(index);
         *self.live = frame.restore();
         self.cursor = frame.cursor;
-        self.journal_end = frame.step();
     }
 }
 

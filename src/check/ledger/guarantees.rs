@@ -12,10 +12,11 @@ use std::sync::Arc;
 
 use super::{
     client_history::{
-        KeySession, KnownVersion, MAX_PAST, PASTS, PastEntry, PastKind, RecentOperation, is_known,
+        KeySession, KnownVersion, KnownVersions, MAX_PAST, PASTS, PastEntry, PastKind, RecentOperation,
+        is_known,
     },
     key_history::KeyHistory,
-    state::{Ledger, OpenRequest},
+    state::{Ledger, OperationRequest},
     write_record::WriteRecord,
 };
 use crate::{
@@ -51,10 +52,16 @@ impl Ledger {
     /// Gives the newest read its own copy of the known versions, before they can change.
     #[inline]
     pub(super) fn copy_known_versions(&mut self) {
-        if let Some(request) = self.newest_read.take().and_then(|op| self.open.get_mut(op)) {
-            let history = &self.keys[request.key.index()];
-            let session = history.session_index(request.client).ok().map(|index| &history.sessions[index]);
-            request.known = Some(session.map(|session| session.known.clone()).unwrap_or_default());
+        if self.newest_read.is_some() {
+            self.copy_for_newest_read();
+        }
+    }
+
+    #[inline(never)]
+    fn copy_for_newest_read(&mut self) {
+        if let Some(open) = self.newest_read.take().and_then(|op| self.open.get_mut(op)) {
+            let session = self.keys[open.request.key.index()].session(open.request.client);
+            open.known = Some(session.map(|session| session.known.clone()).unwrap_or_default());
         }
     }
 
@@ -62,7 +69,7 @@ impl Ledger {
     #[inline]
     pub(super) fn remember(
         &mut self,
-        request: &OpenRequest,
+        request: &OperationRequest,
         kind: PastKind,
         versions: &[Arc<Version>],
         at: RunPosition,
@@ -86,22 +93,23 @@ impl Ledger {
         }
     }
 
-    /// Judges read your writes and monotonic reads, and adds the result of the read to its client's past.
+    /// Judges read your writes and monotonic reads, and adds the result of the read to its client's past. `known` is
+    /// [`OpenRequest::known`](super::state::OpenRequest::known).
     pub(super) fn judge_and_remember_read(
         &mut self,
-        request: &OpenRequest,
+        (request, known): (&OperationRequest, Option<&KnownVersions>),
         found: &KeyState,
         at: RunPosition,
         simulation: &Simulation,
     ) {
         let anomalies = self.anomalies.count();
-        self.judge_read(request, found, at, simulation);
+        self.judge_read((request, known), found, at, simulation);
         self.remember(request, PastKind::Read, found.versions(), at);
         let history = &mut self.keys[request.key.index()];
         // No client knows a newer write than the key's last one.
         let is_harmless = |write: &WriteId| {
             self.anomalies.count() == anomalies
-                && request.known.is_none()
+                && known.is_none()
                 && !history.conflicts.keeps_revisions()
                 && history.writes.last().is_some_and(|last| last.id == *write)
         };
@@ -116,17 +124,15 @@ impl Ledger {
     #[inline(always)]
     pub(super) fn count_repeated_read(
         &mut self,
-        request: &OpenRequest,
+        request: &OperationRequest,
         found: &KeyState,
         at: RunPosition,
     ) -> bool {
         let history = &mut self.keys[request.key.index()];
-        let (Some(write), Ok(index)) = (found.single_write(), history.session_index(request.client)) else {
+        let (Some(write), Some(session)) = (found.single_write(), history.session(request.client)) else {
             return false;
         };
-        let session = &history.sessions[index];
         let is_repeated = session.harmless_read == Some(write)
-            && request.known.is_none()
             && history.fresh_digest == Some(KeyState::digest_of_write(write))
             && history.writes.last().is_some_and(|last| last.id == write);
         if is_repeated {
@@ -141,16 +147,15 @@ impl Ledger {
 
     fn judge_read(
         &mut self,
-        request: &OpenRequest,
+        (request, known): (&OperationRequest, Option<&KnownVersions>),
         found: &KeyState,
         at: RunPosition,
         simulation: &Simulation,
     ) {
         let history = &self.keys[request.key.index()];
-        let own = || history.session_index(request.client).ok().map(|index| &history.sessions[index].known);
+        let Some(known) = known.or_else(|| Some(&history.session(request.client)?.known)) else { return };
         let purged = found.is_empty().then(|| simulation.with_purged_tombstone(request.key, found));
         let (shown, newer) = (purged.as_ref().unwrap_or(found), self.newer_than_found(request, found));
-        let Some(known) = request.known.as_ref().or_else(own) else { return };
         let is_missing = |known: &&KnownVersion| !shown.reflects(&known.version, history.conflicts);
         for kind in PASTS.into_iter().filter(|kind| !known[*kind as usize].is_empty()) {
             let guarantee = kind.read_guarantee();
@@ -180,7 +185,11 @@ impl Ledger {
 
     /// An operation by which the client knows a newer write than the one found, and the index of that write.
     #[inline]
-    fn newer_than_found(&self, request: &OpenRequest, found: &KeyState) -> Option<(RecentOperation, usize)> {
+    fn newer_than_found(
+        &self,
+        request: &OperationRequest,
+        found: &KeyState,
+    ) -> Option<(RecentOperation, usize)> {
         let KeyState::One(found) = found else { return None };
         let history = &self.keys[request.key.index()];
         // Only the same revision can be made by an earlier write.
@@ -221,7 +230,7 @@ impl Ledger {
     /// broken if the earlier one beats the later, by a wrong clock. Each write is reported once for each replica.
     fn judge_reversal(
         &mut self,
-        request: &OpenRequest,
+        request: &OperationRequest,
         (held, newer): (&KeyState, usize),
         at: RunPosition,
         simulation: &Simulation,
@@ -258,8 +267,6 @@ impl Ledger {
 
     /// Judges monotonic writes and writes follow reads for the versions that a replica has begun to show. A write breaks each
     /// guarantee once, at the first replica that shows it too early.
-    #[expect(clippy::inline_always, reason = "it shares its look-ups with `observe_stored`")]
-    #[inline(always)]
     pub(super) fn judge_order(
         &mut self,
         (node, key, held): (NodeId, KeyId, &KeyState),
@@ -284,7 +291,7 @@ impl Ledger {
     }
 
     #[inline(never)]
-    fn judge_pasts(
+    pub(super) fn judge_pasts(
         &mut self,
         (client, lengths): (ClientId, [u32; 2]),
         (node, shown): (NodeId, &Arc<Version>),
@@ -325,7 +332,7 @@ impl Ledger {
     #[inline(always)]
     pub(super) fn judge_order_of_read(
         &mut self,
-        request: &OpenRequest,
+        request: &OperationRequest,
         found: &KeyState,
         at: RunPosition,
         simulation: &Simulation,
@@ -351,7 +358,7 @@ impl Ledger {
     #[inline(never)]
     fn add_order_evidence(
         &mut self,
-        &OpenRequest { client: reader, node, .. }: &OpenRequest,
+        &OperationRequest { client: reader, node, .. }: &OperationRequest,
         shown: &Version,
         (writer, kind, lengths): (ClientId, PastKind, [u32; 2]),
         at: RunPosition,
@@ -443,7 +450,7 @@ impl KeyHistory {
     }
 }
 
-impl OpenRequest {
+impl OperationRequest {
     /// This operation, if it has written or read one version.
     #[inline]
     pub(super) fn recent(

@@ -1,6 +1,6 @@
 //! The writes of one key: replicas accept them, they spread, they give way to others, and the ledger forgets them.
 
-use std::{cell::Cell, sync::Arc};
+use std::sync::Arc;
 
 use super::{
     atomicity::Atomicity,
@@ -9,10 +9,8 @@ use super::{
     write_record::{LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest, WriteStorage},
 };
 use crate::{
-    base::{
-        ClientId, KeyId, NodeId, NodeSet, Prefetch, PushWith, RunPosition, SimDuration, SimTime, WriteId,
-    },
-    check::{LossReason, WriteOutcome, run_history::ChunkedLog},
+    base::{ClientId, KeyId, NodeId, NodeSet, PushWith, RunPosition, SimDuration, SimTime, WriteId},
+    check::{LossReason, run_history::ChunkedLog},
     data::{CausalOrder, ConflictResolution, KeyState, Version, VersionVector},
     sim::Simulation,
 };
@@ -29,7 +27,7 @@ pub(super) struct KeyHistory {
     /// Covers the dots of all writes but the [`NEWEST_WRITES`].
     pub(super) older_dots: VersionVector,
     /// Every replica reflects the writes before this index, and no new write can be made on top of them.
-    first_active: usize,
+    pub(super) first_active: usize,
     /// The number of writes that some replica has yet to reflect.
     pub(super) spreading: usize,
     pub(super) forgotten: ForgottenWrites,
@@ -58,11 +56,6 @@ pub(super) type ConsistencyTimes = ChunkedLog<SimDuration, 256>;
 
 /// A read mostly lacks none but these last writes of its key.
 pub(super) const NEWEST_WRITES: usize = 3;
-/// The limit for remembered writes that some replica lacks, and for all others.
-const MAX_WRITES: usize = 512;
-/// The limit for writes that may be forgotten; a larger one while a read may still return what they have replaced.
-const MAX_SETTLED: usize = 16;
-const MAX_SETTLED_DURING_READS: usize = 128;
 
 impl KeyHistory {
     /// A key enters the ledger before its first write, so all its replicas hold the same.
@@ -137,7 +130,16 @@ impl KeyHistory {
 
     #[inline]
     pub(super) fn session_index(&self, client: ClientId) -> Result<usize, usize> {
-        self.sessions.binary_search_by_key(&client, |session| session.client)
+        match self.sessions.get(client.index()) {
+            // Every client up to this one has used the key.
+            Some(session) if session.client == client => Ok(client.index()),
+            _ => self.sessions.binary_search_by_key(&client, |session| session.client),
+        }
+    }
+
+    #[inline]
+    pub(super) fn session(&self, client: ClientId) -> Option<&KeySession> {
+        self.session_index(client).ok().map(|index| &self.sessions[index])
     }
 
     /// Adds a write. Returns true if every replica already holds a version that beats it.
@@ -154,11 +156,12 @@ impl KeyHistory {
         let (mut missing, mut last) = (0, (0, false));
         for node in self.owners.iter() {
             let held = simulation.held(*node, self.key);
+            let has_it = held.single_write() == Some(version.id);
             // Most hold the same as the one before.
-            if held.digest() != last.0 {
+            if !has_it && held.digest() != last.0 {
                 last = (held.digest(), held.reflects(version, self.conflicts));
             }
-            if last.1 { reflected.set(*node, Some(at.at)) } else { missing += 1 }
+            if has_it || last.1 { reflected.set(*node, Some(at.at)) } else { missing += 1 }
         }
         // Another replica may have made the same revision before, and edited it again.
         let superseded = self.conflicts.keeps_revisions()
@@ -260,8 +263,6 @@ impl KeyHistory {
     }
 
     /// The state of a replica has changed to `held`, or has withstood a write.
-    #[expect(clippy::inline_always, reason = "it shares its look-ups with `Ledger::observe_stored`")]
-    #[inline(always)]
     pub(super) fn store(
         &mut self,
         (node, held, digest): (NodeId, &KeyState, u64),
@@ -287,13 +288,31 @@ impl KeyHistory {
             }
             record.reflected.set(node, Some(at));
             if is_owner && record.missing > 0 {
-                record.missing -= 1;
-                if record.missing == 0 {
-                    self.spreading -= 1;
-                    record.finish_spreading(at, times);
-                }
+                self.spreading -= usize::from(record.count_replica(at, times));
             }
         }
+    }
+
+    /// True if this is the last write, some replica lacks it, and none lacks any other. Mostly that is so.
+    #[inline]
+    pub(super) fn spreads_alone(&self, write: WriteId) -> bool {
+        self.spreading == 1
+            && self.writes.last().is_some_and(|last| last.id == write && last.missing > 0)
+            && self.wiped.is_empty()
+            && self.purged_tombstone.is_none()
+    }
+
+    /// As [`Self::store`], for a replica of the key that holds just the write that [spreads alone](Self::spreads_alone).
+    #[inline]
+    pub(super) fn store_last(&mut self, node: NodeId, at: SimTime, times: &mut ConsistencyTimes) {
+        let Some(record) = self.writes.last_mut() else { return };
+        record.storage = WriteStorage::Replica;
+        let digest = KeyState::digest_of_write(record.id);
+        if record.reflected(node).is_none() {
+            record.reflected.set(node, Some(at));
+            self.spreading -= usize::from(record.count_replica(at, times));
+        }
+        self.count_digest(node, digest);
     }
 
     /// A member of a replica set has given up the writes that `held` does not reflect.
@@ -389,85 +408,19 @@ impl KeyHistory {
         self.common =
             (digest, self.owners.iter().filter(|node| self.digests[node.index()] == digest).count());
     }
-
-    /// Several at a time, because each time looks at every record.
-    #[inline]
-    fn forget_old_writes(&mut self, simulation: &Simulation) {
-        let limit = if self.open_reads > 0 { MAX_SETTLED_DURING_READS } else { MAX_SETTLED };
-        let settled = self.writes.len() - self.spreading;
-        if settled > limit + limit / 2 || self.spreading > MAX_WRITES + MAX_SETTLED {
-            self.forget_beyond(limit, simulation);
-        }
-    }
-
-    /// See [`ForgottenWrites`]. A write without an acknowledgement makes no read stale, so those go first.
-    #[inline(never)]
-    fn forget_beyond(&mut self, limit: usize, simulation: &Simulation) {
-        // What all replicas have merged into a counter or a set is held for good.
-        let (key, nodes) = (self.key, simulation.node_ids().filter(|_| !self.is_crdt));
-        let mut states: Vec<&KeyState> = nodes.map(|node| simulation.held(node, key)).collect();
-        states.dedup_by_key(|state| state.digest());
-        for WriteRecord { version, .. } in self.writes.iter().take(limit / 2 + 1) {
-            version.prefetch();
-            std::hint::black_box((version.context.is_dated(), version.dot));
-        }
-        let may_go = |record: &WriteRecord| {
-            record.missing == 0
-                && record.reply != WriteReply::Awaited
-                && record.loss != LossStatus::Suspected
-                && !states.iter().any(|state| state.contains_id(record.id))
-        };
-        // Those without an acknowledgement, and those with one.
-        let class = |record: &WriteRecord| usize::from(record.reply == WriteReply::Acknowledged);
-        let mut counts = [0, 0];
-        self.writes.iter().filter(|record| may_go(record)).for_each(|record| counts[class(record)] += 1);
-        let candidates = usize::saturating_sub(counts[0] + counts[1], limit);
-        let mut quotas = [candidates.min(counts[0]), candidates.saturating_sub(counts[0])];
-        let mut too_many_spreading = self.spreading.saturating_sub(MAX_WRITES);
-        let mut too_many_settled =
-            (self.writes.len() - self.spreading - candidates).saturating_sub(MAX_WRITES);
-        let leaving = candidates + too_many_spreading + too_many_settled;
-        let (mut writes, first_active) = (std::mem::take(&mut self.writes), self.first_active);
-        let (index, is_candidate) = (Cell::new(0), Cell::new(false));
-        let goes = |record: &mut WriteRecord| {
-            index.set(index.get() + 1);
-            is_candidate.set(quotas[class(record)] > 0 && may_go(record));
-            let excess = if record.missing > 0 { &mut too_many_spreading } else { &mut too_many_settled };
-            let quota = if is_candidate.get() { &mut quotas[class(record)] } else { excess };
-            quota.checked_sub(1).map(|left| *quota = left).is_some()
-        };
-        for record in writes.extract_if(.., goes).take(leaving) {
-            self.spreading -= usize::from(record.missing > 0);
-            self.first_active -= usize::from(index.get() <= first_active);
-            self.forgotten.count += 1;
-            if is_candidate.get() || record.loss == LossStatus::Reported {
-                self.summarize(record);
-            }
-        }
-        self.writes = writes;
-    }
-
-    /// Keeps the outcome of a write whose record goes.
-    fn summarize(&mut self, record: WriteRecord) {
-        let Some((_, acked)) = record.acked else { return };
-        let is_replaced = record.superseded || self.is_crdt || record.is_purged();
-        if !is_replaced || record.loss == LossStatus::Reported && record.missing > 0 {
-            return self.forgotten.outcomes.count(record.loss_outcome());
-        }
-        self.forgotten.outcomes.count(self.surviving_outcome());
-        if self.is_crdt || self.conflicts.uses_log_order() {
-            self.forgotten.add_dot(&record.version);
-        }
-        self.forgotten.add_survivor(record.version, acked);
-    }
-
-    /// The outcome of a forgotten write that is not lost.
-    pub(super) fn surviving_outcome(&self) -> WriteOutcome {
-        if self.is_crdt { WriteOutcome::Visible } else { WriteOutcome::Superseded }
-    }
 }
 
 impl WriteRecord {
+    /// One more replica of its key reflects it. Returns true if that was the last.
+    #[inline]
+    fn count_replica(&mut self, at: SimTime, times: &mut ConsistencyTimes) -> bool {
+        self.missing -= 1;
+        if self.missing == 0 {
+            self.finish_spreading(at, times);
+        }
+        self.missing == 0
+    }
+
     fn finish_spreading(&mut self, at: SimTime, times: &mut ConsistencyTimes) {
         if self.consistent.is_none() {
             self.consistent = Some(at);

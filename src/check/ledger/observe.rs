@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::{
     state::Ledger,
+    suspects::acks_end_copies,
     write_record::{WriteRecord, WriteStorage},
 };
 use crate::{
@@ -12,7 +13,7 @@ use crate::{
     check::LossReason,
     data::{CausalOrder, KeyState},
     protocol::primary::DiscardReason,
-    sim::{DropReason, EventKind, Fact, Simulation},
+    sim::{AskedOperation, DropReason, EventKind, Fact, ReplacedWrite, Simulation, StoredCopy},
 };
 
 /// The limit for remembered dropped copies of one write.
@@ -24,42 +25,98 @@ impl Ledger {
         for fact in facts {
             self.observe(fact, simulation);
         }
-        self.end_step(facts, simulation);
+        self.end_step(facts.len(), simulation);
     }
 
-    /// Looks for the writes that this step has lost.
+    /// Looks for the writes that a step with this number of facts has lost.
     #[inline]
-    pub fn end_step(&mut self, facts: &[Fact], simulation: &Simulation) {
-        if !self.suspects.all.is_empty() && self.suspects.any_is_due(facts.len(), simulation) {
+    pub fn end_step(&mut self, facts: usize, simulation: &Simulation) {
+        if !self.suspects.all.is_empty() && self.suspects.any_is_due(facts, simulation) {
             self.check_suspects(simulation);
         }
     }
 
-    #[expect(clippy::inline_always, reason = "the caller knows the kind of the fact")]
-    #[inline(always)]
+    #[inline]
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation) {
         let at = fact.at;
-        match &fact.kind {
+        match fact.kind {
             EventKind::Sent { .. } => self.tally.sent += 1,
             EventKind::Delivered { .. } => {
                 self.tally.delivered += 1;
                 self.wake_suspects(&fact.kind, simulation);
             }
-            EventKind::Stored { .. } => self.observe_stored(fact, simulation),
-            EventKind::Asked { .. } => self.on_request(fact, simulation),
-            EventKind::Accepted { op, node, version } => {
-                self.on_accepted(*op, (*node, at), version, simulation);
+            EventKind::Stored { node, key, write, content, over } => {
+                self.on_stored((node, key, content), (write, over), at, simulation);
             }
-            EventKind::Answered { op, outcome } => self.on_answer(*op, outcome, at, simulation),
-            kind => self.observe_rare(kind, at, simulation),
+            EventKind::Asked { op, client, node, key, ref action, .. } => {
+                self.on_request(&AskedOperation { at, op, client, node, key }, action, simulation);
+            }
+            EventKind::Accepted { op, node, ref version } => {
+                self.on_accepted(op, (node, at), version, simulation);
+            }
+            EventKind::Answered { op, ref outcome } => self.on_answer(op, outcome, at, simulation),
+            ref kind => self.observe_rare(kind, at, simulation),
+        }
+    }
+
+    /// As [`Self::observe`] for the fact of a [`LateAck`](crate::sim::LateAck).
+    #[inline]
+    pub(crate) fn observe_late_ack(&mut self, simulation: &Simulation) {
+        self.tally.delivered += 1;
+        if !self.suspects.all.is_empty() && acks_end_copies(simulation) {
+            self.suspects.wake(None);
+        }
+    }
+
+    /// As [`Self::observe`] for the facts of this record.
+    #[inline]
+    pub(crate) fn observe_copy(&mut self, copy: &StoredCopy, simulation: &Simulation) {
+        self.tally.delivered += 1;
+        self.tally.sent += 1;
+        self.on_overwrite((copy.to, copy.key), (copy.write, copy.over), copy.at, simulation);
+    }
+
+    /// As [`Self::on_stored`], for a replica of the key that holds just this write, under last write wins.
+    #[inline(never)]
+    pub(super) fn on_overwrite(
+        &mut self,
+        (node, key): (NodeId, KeyId),
+        (write, over): (WriteId, ReplacedWrite),
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let history = &mut self.keys[key.index()];
+        if !history.spreads_alone(write) {
+            return self.on_stored(
+                (node, key, KeyState::digest_of_write(write)),
+                (write, over),
+                at,
+                simulation,
+            );
+        }
+        let suspect = over.filter(|(loser, relation)| history.drop_for(*loser, (write, *relation), at));
+        let was_diverged = history.replicas_differ();
+        history.store_last(node, at.at, &mut self.times_to_consistency);
+        let unjudged = history.writes.last().is_some_and(|record| record.unbroken_pasts != [0; 2]);
+        let is_diverged = history.replicas_differ();
+        self.count_diverged([was_diverged, is_diverged], at.at);
+        self.suspects.wake(Some(key));
+        if let Some((loser, _)) = suspect {
+            self.suspect(key, loser);
+        }
+        if unjudged {
+            self.judge_order((node, key, simulation.held(node, key)), Some(write), at, simulation);
         }
     }
 
     #[inline(never)]
-    pub(super) fn observe_stored(&mut self, fact: &Fact, simulation: &Simulation) {
-        let Fact { at, kind: EventKind::Stored { node, key, write, content: digest, over } } = *fact else {
-            return;
-        };
+    fn on_stored(
+        &mut self,
+        (node, key, digest): (NodeId, KeyId, u64),
+        (write, over): (WriteId, ReplacedWrite),
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
         self.suspects.wake(Some(key));
         let held = simulation.held(node, key);
         if let Some((loser, relation)) = over {
@@ -70,7 +127,7 @@ impl Ledger {
                 history.blame_rollback(loser, held, simulation);
             }
         }
-        self.on_held((node, key, digest), held, at);
+        self.on_state((node, key, digest), at, simulation);
         self.judge_order((node, key, held), Some(write), at, simulation);
     }
 
@@ -97,7 +154,7 @@ impl Ledger {
                 self.suspect_all();
             }
             EventKind::Redirected { op, to, .. } => {
-                self.open.get_mut(op).into_iter().for_each(|it| it.node = to);
+                self.open.get_mut(op).into_iter().for_each(|it| it.request.node = to);
             }
             EventKind::Discarded { node, key, write, why, content, .. } => {
                 let history = &mut self.keys[key.index()];
@@ -197,8 +254,7 @@ impl Ledger {
         }
     }
 
-    #[expect(clippy::inline_always, reason = "it shares its look-ups with `observe_stored`")]
-    #[inline(always)]
+    #[inline]
     fn on_drop(&mut self, key: KeyId, loser: WriteId, winner: (WriteId, CausalOrder), at: RunPosition) {
         if self.keys[key.index()].drop_for(loser, winner, at) {
             self.suspect(key, loser);
@@ -206,31 +262,27 @@ impl Ledger {
     }
 
     /// A replica's state of a key has this digest now.
-    #[inline(never)]
     fn on_state(
         &mut self,
         (node, key, digest): (NodeId, KeyId, u64),
         at: RunPosition,
         simulation: &Simulation,
     ) {
-        self.on_held((node, key, digest), simulation.held(node, key), at);
-    }
-
-    #[expect(clippy::inline_always, reason = "it shares its look-ups with `observe_stored`")]
-    #[inline(always)]
-    fn on_held(&mut self, (node, key, digest): (NodeId, KeyId, u64), held: &KeyState, at: RunPosition) {
         let history = &mut self.keys[key.index()];
         let was_diverged = history.replicas_differ();
-        history.store((node, held, digest), at.at, &mut self.times_to_consistency);
+        history.store((node, simulation.held(node, key), digest), at.at, &mut self.times_to_consistency);
         let (is_diverged, may_resurrect) = (history.replicas_differ(), history.purged_tombstone.is_some());
-        if is_diverged != was_diverged {
-            self.set_diverged(
-                self.diverged_keys + usize::from(is_diverged) - usize::from(was_diverged),
-                at.at,
-            );
-        }
+        self.count_diverged([was_diverged, is_diverged], at.at);
         if may_resurrect {
             self.suspect_where(key, WriteRecord::is_purged);
+        }
+    }
+
+    /// Whether the replicas of one key differed before a change, and after it.
+    #[inline]
+    fn count_diverged(&mut self, [before, after]: [bool; 2], at: SimTime) {
+        if before != after {
+            self.set_diverged(self.diverged_keys + usize::from(after) - usize::from(before), at);
         }
     }
 

@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use super::{
-    client_history::{PASTS, PastKind},
-    state::{FinishedOperation, Ledger, OpenRequest, ReadRecord},
+    client_history::{KnownVersions, PASTS, PastKind},
+    state::{FinishedOperation, Ledger, OpenRequest, OperationRequest, ReadRecord},
     write_record::{WriteReply, WriteRequest},
 };
 use crate::{
+    action::SharedOperation,
     base::{ClientId, NodeId, OperationId, RunPosition, SimDuration, WriteId},
     check::{
         AnomalyKind, Staleness,
@@ -17,61 +18,68 @@ use crate::{
         sides::side_index,
     },
     data::{KeyState, Version},
-    sim::{AskedOperation, Fact, OperationOutcome, Simulation},
+    sim::{AskedOperation, OperationOutcome, ReplacedWrite, Simulation},
 };
 
 impl Ledger {
-    /// As [`Self::observe`] for the facts of [`AskedOperation::instant_read`]. Returns how stale the read is.
+    /// As [`Self::observe`] for the facts of a [`StepRecord::Read`](crate::sim::StepRecord). Returns how stale the read is.
     #[inline]
     pub(crate) fn observe_instant_read(
         &mut self,
-        (read, found): (&AskedOperation<'_>, &KeyState),
+        read: &AskedOperation,
+        found: &KeyState,
         simulation: &Simulation,
     ) -> Option<Arc<Staleness>> {
         self.copy_known_versions();
         let request = self.new_request(read, simulation);
-        let staleness = self.on_read(&request, found, read.at, simulation);
-        self.finish(request, (true, staleness.clone()), read.at);
+        let staleness = self.on_read((&request, None), found, read.at, simulation);
+        self.finish(&request, (None, staleness.clone()), read.at);
         staleness
     }
 
-    /// As [`Self::observe`] for the facts of [`AskedOperation::instant_write`]; `stored` is the third.
+    /// The same for a [`StepRecord::Write`](crate::sim::StepRecord), and for the copies that it sends.
     #[inline]
     pub(crate) fn observe_instant_write(
         &mut self,
-        (write, version): (&AskedOperation<'_>, &Arc<Version>),
-        stored: &Fact,
+        write @ &AskedOperation { at, op, node, key, .. }: &AskedOperation,
+        (version, over, copies): (&Arc<Version>, ReplacedWrite, u64),
         simulation: &Simulation,
     ) {
         let request = self.new_request(write, simulation);
-        let accepted = request.write_request(simulation);
-        self.accept((write.op, version), (write.node, write.at), Some(accepted), simulation);
-        self.observe_stored(stored, simulation);
+        self.accept((op, version), (node, at), Some(request.write_request(simulation)), simulation);
+        self.on_overwrite((node, key), (version.id, over), at, simulation);
         self.copy_known_versions();
-        self.on_written(&request, (version.id, Some(version)), write.at);
-        self.finish(request, (true, None), write.at);
+        self.on_written(&request, (version.id, Some(version)), at);
+        self.finish(&request, (None, None), at);
+        self.tally.sent += copies;
     }
 
     #[inline(never)]
-    pub(super) fn on_request(&mut self, fact: &Fact, simulation: &Simulation) {
-        let Some(asked) = AskedOperation::of(fact) else { return };
-        if asked.action.is_read() {
+    pub(super) fn on_request(
+        &mut self,
+        asked: &AskedOperation,
+        action: &SharedOperation,
+        simulation: &Simulation,
+    ) {
+        if action.is_read() {
             self.copy_known_versions();
             self.newest_read = Some(asked.op);
             self.keys[asked.key.index()].open_reads += 1;
         }
-        let request = self.new_request(&asked, simulation);
-        self.open.insert(asked.op, request);
+        let request = self.new_request(asked, simulation);
+        self.open
+            .insert(asked.op, OpenRequest { request, action: action.clone(), known: None, version: None });
     }
 
-    #[expect(clippy::inline_always, reason = "the request of an instant operation then stays in registers")]
-    #[inline(always)]
-    fn new_request(&mut self, asked: &AskedOperation<'_>, simulation: &Simulation) -> OpenRequest {
-        let &AskedOperation { op, client, node, key, at, action, .. } = asked;
+    #[inline]
+    fn new_request(
+        &mut self,
+        &AskedOperation { op, client, node, key, at }: &AskedOperation,
+        simulation: &Simulation,
+    ) -> OperationRequest {
         let pasts = self.clients[client.index()].pasts.each_ref().map(|past| past.length);
         let (side, acks) = (side_index(node, &mut self.sides, simulation), self.keys[key.index()].acks);
-        let action = action.clone();
-        OpenRequest { op, client, node, key, action, at, side, acks, pasts, known: None, version: None }
+        OperationRequest { op, client, node, key, at, side, acks, pasts }
     }
 
     #[inline(never)]
@@ -84,7 +92,7 @@ impl Ledger {
     ) {
         let request = self.open.get_mut(op).map(|open| {
             open.version = Some(Arc::clone(version));
-            open.write_request(simulation)
+            open.request.write_request(simulation)
         });
         self.accept((op, version), place, request, simulation);
     }
@@ -156,23 +164,29 @@ impl Ledger {
         if self.newest_read.take_if(|newest| *newest == op).is_none() {
             self.copy_known_versions();
         }
-        let Some(request) = self.open.remove(op) else { return self.suspects.wake(None) };
-        self.keys[request.key.index()].open_reads -= usize::from(request.action.is_read());
-        let mut staleness = None;
-        match outcome {
+        let Some(open) = self.open.remove(op) else { return self.suspects.wake(None) };
+        let request = &open.request;
+        self.keys[request.key.index()].open_reads -= usize::from(open.action.is_read());
+        let result = match outcome {
             OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } => {
-                self.on_written(&request, (*write, request.version.as_ref()), at);
+                self.on_written(request, (*write, open.version.as_ref()), at);
+                (None, None)
             }
-            OperationOutcome::Found(found) => staleness = self.on_read(&request, found, at, simulation),
-            _ => self.on_failure(&request, outcome, at),
-        }
-        self.finish(request, (outcome.is_ok(), staleness), at);
+            OperationOutcome::Found(found) => {
+                (None, self.on_read((request, open.known.as_ref()), found, at, simulation))
+            }
+            _ => {
+                self.on_failure(&open, outcome, at);
+                (Some(open.action), None)
+            }
+        };
+        self.finish(request, result, at);
     }
 
     #[inline]
     fn on_written(
         &mut self,
-        request: &OpenRequest,
+        request: &OperationRequest,
         (write, version): (WriteId, Option<&Arc<Version>>),
         at: RunPosition,
     ) {
@@ -183,39 +197,50 @@ impl Ledger {
         self.remember(request, PastKind::Written, version.map_or(&[], std::slice::from_ref), at);
     }
 
-    #[expect(clippy::inline_always, reason = "as `new_request`")]
+    #[expect(clippy::inline_always, reason = "as `on_read`")]
     #[inline(always)]
     fn finish(
         &mut self,
-        request: OpenRequest,
-        (is_ok, staleness): (bool, Option<Arc<Staleness>>),
+        &OperationRequest { op, client, node, key, at: asked, side, .. }: &OperationRequest,
+        (failed_action, staleness): (Option<SharedOperation>, Option<Arc<Staleness>>),
         at: RunPosition,
     ) {
-        let OpenRequest { op, client, node, key, action: act, at: asked, side, .. } = request;
         self.suspects.wake(Some(key));
         if let Some(side) = side.and_then(|side| self.sides.get_mut(side)) {
             side.total += 1;
-            side.answered += u64::from(is_ok);
+            side.answered += u64::from(failed_action.is_none());
         }
         let (at, answered) = (asked.at, at.at);
-        let finished = || FinishedOperation { op, client, node, key, act, at, answered, staleness };
-        self.finished.push_with(|_| {}, finished);
+        self.finished.push_with(|| FinishedOperation {
+            op,
+            client,
+            node,
+            key,
+            failed_action,
+            at,
+            answered,
+            staleness,
+        });
     }
 
     /// Logs the first failure of a client since its last success.
     #[cold]
-    fn on_failure(&mut self, request: &OpenRequest, outcome: &OperationOutcome, at: RunPosition) {
+    fn on_failure(
+        &mut self,
+        OpenRequest { request, action, version, .. }: &OpenRequest,
+        outcome: &OperationOutcome,
+        at: RunPosition,
+    ) {
         self.tally.refused += u64::from(outcome.is_refusal());
         self.tally.timed_out += u64::from(outcome.is_uncertain());
         let history = &mut self.keys[request.key.index()];
-        if let Some(record) = request.version.as_ref().and_then(|version| history.record_mut(version.id)) {
+        if let Some(record) = version.as_ref().and_then(|version| history.record_mut(version.id)) {
             record.reply = WriteReply::Failed;
         }
         let is_unserved = &mut self.clients[request.client.index()].is_unserved;
         let Some(why) = (!*is_unserved).then(|| unavailability_reason(outcome)).flatten() else { return };
         *is_unserved = true;
-        let (action, may_have_happened) =
-            (request.action.clone(), !outcome.is_refusal() && !request.action.is_read());
+        let (action, may_have_happened) = (action.clone(), !outcome.is_refusal() && !action.is_read());
         let detail = AnomalyDetail::Unavailable { asked: request.at, action, may_have_happened, why };
         self.anomalies.push(request.note(at, detail));
     }
@@ -224,29 +249,29 @@ impl Ledger {
     #[inline(always)]
     fn on_read(
         &mut self,
-        request: &OpenRequest,
+        (request, known): (&OperationRequest, Option<&KnownVersions>),
         found: &KeyState,
         at: RunPosition,
         simulation: &Simulation,
     ) -> Option<Arc<Staleness>> {
-        let OpenRequest { op, client, node, key, acks: (_, last_ack), at: asked, .. } = *request;
-        let is_repeated = self.count_repeated_read(request, found, at);
-        let staleness = if is_repeated { None } else { self.judge_new_read(request, found, at, simulation) };
+        let OperationRequest { op, client, node, key, acks: (_, last_ack), at: asked, .. } = *request;
+        let is_repeated = known.is_none() && self.count_repeated_read(request, found, at);
+        let staleness =
+            if is_repeated { None } else { self.judge_new_read((request, known), found, at, simulation) };
         self.tally.reads += 1;
         self.tally.primary_reads +=
             u64::from(simulation.settings().leaderless().is_none() && simulation.is_primary(node));
         self.clients[client.index()].on_success(request.recent(PastKind::Read, found.single_write(), at));
         self.judge_order_of_read(request, found, at, simulation);
         let (found, age) = (found.clone(), last_ack.map(|acked| asked.at.since(acked)));
-        self.last_read =
-            Some(ReadRecord { op, client, node, key, found, staleness: staleness.clone(), at, age });
+        self.last_read = Some(ReadRecord { op, node, key, found, staleness: staleness.clone(), at, age });
         staleness
     }
 
     #[inline(never)]
     fn judge_new_read(
         &mut self,
-        request: &OpenRequest,
+        (request, known): (&OperationRequest, Option<&KnownVersions>),
         found: &KeyState,
         at: RunPosition,
         simulation: &Simulation,
@@ -265,12 +290,12 @@ impl Ledger {
             let detail = AnomalyDetail::StaleRead { asked, found: found.clone(), staleness, missed };
             self.anomalies.push(request.note(at, detail));
         }
-        self.judge_and_remember_read(request, found, at, simulation);
+        self.judge_and_remember_read((request, known), found, at, simulation);
         staleness
     }
 }
 
-impl OpenRequest {
+impl OperationRequest {
     #[inline]
     fn write_request(&self, simulation: &Simulation) -> WriteRequest {
         let Self { client, node, at, acks: (acks, _), pasts, .. } = *self;

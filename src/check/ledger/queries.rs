@@ -18,7 +18,7 @@ use crate::{
 impl Ledger {
     /// The client of an operation that is under way or ended recently.
     pub fn client_of(&self, op: OperationId) -> Option<ClientId> {
-        self.open.get(op).map(|request| request.client).or_else(|| Some(self.answered(op)?.client))
+        self.open.get(op).map(|open| open.request.client).or_else(|| Some(self.answered(op)?.client))
     }
 
     /// `None` if the operation has not ended, or is no longer remembered.

@@ -72,7 +72,6 @@ pub struct Tally {
 #[derive(Debug, Clone)]
 pub struct ReadRecord {
     pub op: OperationId,
-    pub client: ClientId,
     pub node: NodeId,
     pub key: KeyId,
     pub found: KeyState,
@@ -88,27 +87,34 @@ pub struct FinishedOperation {
     pub client: ClientId,
     pub node: NodeId,
     pub key: KeyId,
-    pub act: SharedOperation,
+    /// `None` if it has succeeded.
+    pub failed_action: Option<SharedOperation>,
     pub at: SimTime,
     pub answered: SimTime,
     pub staleness: Option<Arc<Staleness>>,
 }
 
-/// An operation whose client waits.
-#[derive(Debug, Clone)]
-pub(super) struct OpenRequest {
+/// An operation, and the ledger at its beginning.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct OperationRequest {
     pub(super) op: OperationId,
     pub(super) client: ClientId,
     pub(super) node: NodeId,
     pub(super) key: KeyId,
-    pub(super) action: SharedOperation,
     pub(super) at: RunPosition,
     /// The index of its side of a partition.
     pub(super) side: Option<usize>,
-    /// [`KeyHistory::acks`] at its beginning.
+    /// See [`KeyHistory::acks`].
     pub(super) acks: (u64, Option<SimTime>),
-    /// The lengths of its client's pasts at its beginning.
+    /// The lengths of its client's pasts.
     pub(super) pasts: [u32; 2],
+}
+
+/// An operation whose client waits.
+#[derive(Debug, Clone)]
+pub(super) struct OpenRequest {
+    pub(super) request: OperationRequest,
+    pub(super) action: SharedOperation,
     /// The versions that a read must reflect, unless it is [`Ledger::newest_read`].
     pub(super) known: Option<KnownVersions>,
     /// The version of a write.

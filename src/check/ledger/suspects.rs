@@ -23,6 +23,15 @@ fn key_bit(key: KeyId) -> u64 {
     1 << (key.0 % u64::BITS)
 }
 
+/// True if a coordinator may keep a copy of a write until the acknowledgement comes.
+#[inline]
+pub(super) fn acks_end_copies(simulation: &Simulation) -> bool {
+    simulation
+        .settings()
+        .leaderless()
+        .is_none_or(|policy| policy.hints.is_some() || policy.retransmit.is_some())
+}
+
 impl LossSuspects {
     fn add(&mut self, key: KeyId, write: Option<WriteId>) {
         self.all.push(LossSuspect { key, write });
@@ -89,11 +98,10 @@ impl Ledger {
         if self.suspects.all.is_empty() {
             return;
         }
-        let protocol = &simulation.settings().protocol;
         let key = match kind {
             EventKind::Redirected { .. } | EventKind::Deferred { .. } => return,
             Delivered { kind: MessageKind::WriteAck, .. } | Dropped { kind: MessageKind::WriteAck, .. }
-                if protocol.hints().is_none() && protocol.retransmit().is_none() =>
+                if !acks_end_copies(simulation) =>
             {
                 return;
             }

@@ -7,35 +7,42 @@
 //!
 //! And a few replicas, in the order in which they were named.
 
-use std::{collections::VecDeque, ops::Deref, sync::Arc};
+use std::{borrow::Borrow, collections::VecDeque, marker::PhantomData, ops::Deref, sync::Arc};
 
 use crate::base::{NodeId, NodeSet, PushWith};
 
-/// The newest items of a list, in chunks of equal size: an index leads to its chunk without a search.
+/// The newest items of a list, in chunks of equal size: an index leads to its chunk without a search. It keeps each as an `Entry`.
 #[derive(Debug, Clone)]
-pub struct ChunkedLog<T, const CHUNK: usize = 16> {
-    chunks: VecDeque<Arc<Vec<T>>>,
+pub struct ChunkedLog<T, const CHUNK: usize = 16, Entry = T> {
+    chunks: VecDeque<Arc<Vec<Entry>>>,
     /// Empty only where there is nothing at all.
-    newest: Vec<T>,
+    newest: Vec<Entry>,
     /// The limit for chunks.
     most: usize,
     forgotten: u64,
+    item: PhantomData<T>,
 }
 
-impl<T, const CHUNK: usize> Default for ChunkedLog<T, CHUNK> {
+impl<T, const CHUNK: usize, Entry> Default for ChunkedLog<T, CHUNK, Entry> {
     /// One that forgets nothing.
     fn default() -> Self {
-        Self { chunks: VecDeque::new(), newest: Vec::new(), most: usize::MAX, forgotten: 0 }
+        Self {
+            chunks: VecDeque::new(),
+            newest: Vec::new(),
+            most: usize::MAX,
+            forgotten: 0,
+            item: PhantomData,
+        }
     }
 }
 
-impl<T: PartialEq, const CHUNK: usize> PartialEq for ChunkedLog<T, CHUNK> {
+impl<T: PartialEq, const CHUNK: usize, Entry: Borrow<T>> PartialEq for ChunkedLog<T, CHUNK, Entry> {
     fn eq(&self, other: &Self) -> bool {
         self.forgotten == other.forgotten && self.iter().eq(other.iter())
     }
 }
 
-impl<T, const CHUNK: usize> ChunkedLog<T, CHUNK> {
+impl<T, const CHUNK: usize, Entry: Borrow<T>> ChunkedLog<T, CHUNK, Entry> {
     /// One that keeps about `most` of the newest things: never fewer, and up to a chunk more.
     pub(in crate::check) fn of_newest(most: usize) -> Self {
         Self { most: most.div_ceil(CHUNK) + 1, ..Self::default() }
@@ -57,25 +64,26 @@ impl<T, const CHUNK: usize> ChunkedLog<T, CHUNK> {
 
     /// The one in this place among those kept, from 0.
     pub fn get(&self, place: usize) -> Option<&T> {
-        match self.chunks.get(place / CHUNK) {
+        let entry = match self.chunks.get(place / CHUNK) {
             Some(chunk) => chunk.get(place % CHUNK),
             None => self.newest.get(place - self.chunks.len() * CHUNK),
-        }
+        };
+        entry.map(Entry::borrow)
     }
 
     pub fn last(&self) -> Option<&T> {
-        self.newest.last()
+        self.newest.last().map(Entry::borrow)
     }
 
     /// Those that are kept, oldest first.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> + Clone {
-        self.chunks.iter().flat_map(|chunk| chunk.iter()).chain(&self.newest)
+        self.chunks.iter().flat_map(|chunk| chunk.iter()).chain(&self.newest).map(Entry::borrow)
     }
 
     /// How many of those kept come before the first for which `before` is false.
     pub fn partition_point(&self, before: impl Fn(&T) -> bool) -> usize {
-        let whole = |chunk: &Arc<Vec<T>>| chunk.last().is_some_and(&before);
-        let chunks = self.chunks.partition_point(whole);
+        let before = |entry: &Entry| before(entry.borrow());
+        let chunks = self.chunks.partition_point(|chunk| chunk.last().is_some_and(before));
         chunks * CHUNK + self.chunks.get(chunks).map_or(&self.newest, |chunk| chunk).partition_point(before)
     }
 
@@ -83,27 +91,25 @@ impl<T, const CHUNK: usize> ChunkedLog<T, CHUNK> {
     pub(super) fn weight(&self) -> u64 {
         self.chunks.len() as u64 / 4
     }
-}
 
-impl<T: Clone, const CHUNK: usize> ChunkedLog<T, CHUNK> {
     #[inline]
-    pub(in crate::check) fn push(&mut self, item: T) {
-        self.push_with(|_| {}, || item);
+    pub(in crate::check) fn push(&mut self, entry: Entry) {
+        self.push_with(|| entry);
     }
 
-    /// See [`PushWith`]. `prefetch` sees the items that are forgotten, before their drop.
+    /// See [`PushWith`].
     #[expect(clippy::inline_always, reason = "as `PushWith`")]
     #[inline(always)]
-    pub(in crate::check) fn push_with(&mut self, prefetch: impl Fn(&T), item: impl FnOnce() -> T) {
+    pub(in crate::check) fn push_with(&mut self, entry: impl FnOnce() -> Entry) {
         if self.newest.len().is_multiple_of(CHUNK) {
-            self.begin_chunk(prefetch);
+            self.begin_chunk();
         }
-        self.newest.push_with(item);
+        self.newest.push_with(entry);
     }
 
     /// Takes over the memory of a forgotten chunk, unless a copy of the log still has that chunk.
     #[inline(never)]
-    fn begin_chunk(&mut self, prefetch: impl Fn(&T)) {
+    fn begin_chunk(&mut self) {
         if self.is_empty() {
             return self.newest.reserve_exact(8);
         }
@@ -113,18 +119,15 @@ impl<T: Clone, const CHUNK: usize> ChunkedLog<T, CHUNK> {
         {
             self.forgotten += oldest.len() as u64;
             self.newest = Arc::into_inner(oldest).unwrap_or_default();
-            self.newest.iter().for_each(prefetch);
             self.newest.clear();
         }
         self.newest.reserve_exact(CHUNK);
     }
 
-    #[inline]
-    pub(super) fn last_mut(&mut self) -> Option<&mut T> {
-        self.newest.last_mut()
-    }
-
-    pub(super) fn get_mut(&mut self, place: usize) -> Option<&mut T> {
+    pub(super) fn get_mut(&mut self, place: usize) -> Option<&mut Entry>
+    where
+        Entry: Clone,
+    {
         let full = self.chunks.len() * CHUNK;
         match self.chunks.get_mut(place / CHUNK) {
             Some(chunk) => Arc::make_mut(chunk).get_mut(place % CHUNK),

@@ -1,15 +1,18 @@
 //! Facts → operations and faults.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
-use super::{Accepted, ChunkedLog, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation};
+use super::{
+    Accepted, ChunkedLog, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation,
+    whole::{HistoryEntry, InstantAnswer},
+};
 use crate::{
     action::Command,
     base::{NodeId, OperationId, RunPosition},
     check::{Ledger, Staleness},
     data::{KeyState, Version},
     protocol::{CoordinatorAction, MessageKind},
-    sim::{AskedOperation, EventKind, Fact, OperationOutcome, Simulation},
+    sim::{AskedOperation, EventKind, Fact, OperationOutcome, Simulation, StepRecord},
 };
 
 /// Follows the facts of a run from its start and keeps its history. The default keeps all of it, and its memory grows
@@ -50,8 +53,7 @@ impl Recorder {
 
     /// Follows one fact. `simulation` and `ledger` stand at or a little after it: the ledger still remembers the
     /// operation, and a partition that was made still stands.
-    #[expect(clippy::inline_always, reason = "the caller knows the kind of the fact")]
-    #[inline(always)]
+    #[inline]
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation, ledger: &Ledger) {
         match &fact.kind {
             EventKind::Stored { .. } => {}
@@ -61,11 +63,18 @@ impl Recorder {
                 }
             }
             EventKind::Delivered { from, kind, op, .. } => {
-                if let Some(op) = op.filter(|_| self.waiting > 0 && answers(*kind)) {
-                    self.heard(op, *from);
+                if let Some(op) = op.filter(|_| answers(*kind)) {
+                    self.observe_answer(op, *from);
                 }
             }
-            EventKind::Asked { .. } => self.asked(fact),
+            &EventKind::Asked { op, client, node, key, level, required, ref action } => {
+                let asked = AskedOperation { at: fact.at, op, client, node, key };
+                let operation =
+                    RunOperation::new(&asked, self.point(fact.at).order, (action.clone(), level, required));
+                self.history.operations.push(HistoryEntry::Complete(Box::new(operation)));
+                self.history.revision += 1;
+                self.waiting += 1;
+            }
             EventKind::Accepted { op, node, version } => {
                 self.accepted(*op, *node, version, fact.at, simulation);
             }
@@ -74,65 +83,51 @@ impl Recorder {
         }
     }
 
-    /// As [`Self::observe`] for the facts of [`AskedOperation::instant_read`].
+    /// As [`Self::observe`] for the facts of a [`StepRecord::Read`].
     #[inline]
     pub(crate) fn observe_instant_read(
         &mut self,
-        (read, found): (&AskedOperation<'_>, &KeyState),
+        read: &AskedOperation,
+        found: &KeyState,
         staleness: Option<Arc<Staleness>>,
-        simulation: &Simulation,
     ) {
-        let coordinator = Some(read.node).filter(|_| simulation.settings().protocol.has_no_leader());
-        let (invoked, returned) = (self.point(read.at), Some(self.point(read.at)));
-        let answer = Some(OperationOutcome::Found(found.clone()));
-        let nodes = || coordinator.map(Nodes::of).unwrap_or_default();
-        self.add(2, || RunOperation {
-            returned,
-            answer,
-            coordinator,
-            asked: nodes(),
-            answered: nodes(),
-            staleness,
-            ..RunOperation::new(read, invoked)
-        });
+        self.add_instant(read, 2, || InstantAnswer::Found(found.clone(), staleness));
     }
 
-    /// As [`Self::observe`] for the facts of [`AskedOperation::instant_write`].
+    /// The same for a [`StepRecord::Write`], and for the copies that it has `sent`.
     #[inline]
     pub(crate) fn observe_instant_write(
         &mut self,
-        (write, version): (&AskedOperation<'_>, &Arc<Version>),
-        simulation: &Simulation,
+        write: &AskedOperation,
+        version: &Arc<Version>,
+        sent: &[StepRecord],
     ) {
-        let owner = Some(write.node).filter(|node| simulation.is_owner(*node, write.key));
-        let (invoked, returned) = (self.point(write.at), Some(self.point(write.at)));
-        let nodes = || owner.map(Nodes::of).unwrap_or_default();
+        let mut asked = Nodes::of(write.node);
+        for record in sent {
+            if let StepRecord::Fact(Fact { kind: EventKind::Sent { to, .. }, .. }) = record {
+                asked.push(*to);
+            }
+        }
         self.last_accepted = Some(write.op);
-        self.add(3, || RunOperation {
-            returned,
-            answer: Some(OperationOutcome::Written(version.id)),
-            coordinator: Some(write.node),
-            asked: nodes(),
-            answered: nodes(),
-            accepted: Some(Accepted { at: write.at, version: Arc::clone(version) }),
-            ..RunOperation::new(write, invoked)
-        });
+        self.add_instant(write, 3 + sent.len() as u64, || InstantAnswer::Written(Arc::clone(version), asked));
     }
 
-    /// Adds an operation that this number of facts has made.
+    /// Adds an operation that stands for this number of changes.
     #[expect(clippy::inline_always, reason = "as `PushWith`")]
     #[inline(always)]
-    fn add(&mut self, facts: u64, operation: impl FnOnce() -> RunOperation) {
-        self.history.revision += facts;
-        self.history.operations.push_with(RunOperation::prefetch, operation);
+    fn add_instant(&mut self, asked: &AskedOperation, changes: u64, answer: impl FnOnce() -> InstantAnswer) {
+        let order = self.points;
+        self.points += 2;
+        self.history.revision += changes;
+        self.history.operations.push_with(|| HistoryEntry::Instant(*asked, order, answer(), OnceLock::new()));
     }
 
-    #[inline(never)]
-    fn asked(&mut self, fact: &Fact) {
-        let Some(asked) = AskedOperation::of(fact) else { return };
-        self.waiting += 1;
-        let invoked = self.point(fact.at);
-        self.add(1, || RunOperation::new(&asked, invoked));
+    /// A replica has answered the coordinator; once the client has its answer, that no longer counts.
+    #[inline]
+    pub(crate) fn observe_answer(&mut self, op: OperationId, from: NodeId) {
+        if self.waiting > 0 {
+            self.heard(op, from);
+        }
     }
 
     #[inline(never)]
@@ -197,24 +192,12 @@ impl Recorder {
         Point { order, at }
     }
 
-    #[inline]
     fn find(&mut self, op: OperationId) -> Option<&mut RunOperation> {
-        let is_newest = self.history.operations.last().is_some_and(|newest| newest.op == op);
-        if is_newest {
-            self.history.revision += 1;
-            return self.history.operations.last_mut();
-        }
-        self.find_older(op)
-    }
-
-    #[inline(never)]
-    fn find_older(&mut self, op: OperationId) -> Option<&mut RunOperation> {
         let place = self.history.place_of(op)?;
         self.history.revision += 1;
-        self.history.operations.get_mut(place)
+        self.history.operations.get_mut(place)?.as_mut()
     }
 
-    /// A replica answered who coordinates; once the client has its answer, that no longer counts.
     #[inline(never)]
     fn heard(&mut self, op: OperationId, from: NodeId) {
         let waits = |operation: &RunOperation| operation.returned.is_none();
@@ -301,32 +284,6 @@ impl Recorder {
         let at = self.point(at);
         self.history.faults.push(Fault { at, kind });
         self.history.revision += 1;
-    }
-}
-
-impl RunOperation {
-    #[inline]
-    fn new(
-        &AskedOperation { op, client, node, key, level, required, action, .. }: &AskedOperation<'_>,
-        invoked: Point,
-    ) -> Self {
-        Self {
-            op,
-            client,
-            key,
-            act: action.clone(),
-            level,
-            required,
-            invoked,
-            returned: None,
-            answer: None,
-            contacts: Nodes::of(node),
-            coordinator: None,
-            asked: Nodes::default(),
-            answered: Nodes::default(),
-            accepted: None,
-            staleness: None,
-        }
     }
 }
 

@@ -4,10 +4,7 @@
 use std::{ops::RangeInclusive, sync::Arc};
 
 use crate::{
-    action::{
-        CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault, PromotionMethod,
-        RoutingPolicy,
-    },
+    action::{ClientOperation, Command, HealTarget, KeyOperation, NodeFault, PromotionMethod, RoutingPolicy},
     base::{ClientId, KeyId, NodeId, RandomStream, SimDuration},
     data::{CrdtUpdate, Value, ValueKind},
     lab::distinct::distinct,
@@ -210,7 +207,7 @@ impl<'a> ScheduleDraft<'a> {
         KeyOperation::Update(match generator.cluster.settings.kind(key) {
             ValueKind::Value | ValueKind::Register(_) => {
                 let value = if removes { Value::Tombstone } else { value };
-                return KeyOperation::Write { value, context: CausalContext::Last, stamp: None };
+                return KeyOperation::write(value);
             }
             ValueKind::Counter if removes => CrdtUpdate::Decrement(1),
             ValueKind::Counter | ValueKind::GrowCounter => CrdtUpdate::Increment(1),

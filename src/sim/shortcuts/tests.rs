@@ -7,7 +7,7 @@ use crate::{
     base::{KeyId, NodeId, Probability, RandomPurpose, RandomStream, Seed, SimDuration},
     net::{LinkChange, LinkSelector, PartitionShape},
     scenario::{Scenario, WorkloadSpec, builtin_presets},
-    sim::{Simulation, injected_bug::InjectedBug},
+    sim::Simulation,
 };
 
 fn random_command(stream: &mut RandomStream, replicas: usize) -> Command {
@@ -28,12 +28,10 @@ fn random_command(stream: &mut RandomStream, replicas: usize) -> Command {
     }
 }
 
-/// The data of the replicas, their knowledge of each other, and the clients' sessions.
+/// The data of the replicas, and the clients' sessions.
 fn state(simulation: &Simulation) -> String {
-    let knowledge = |by| simulation.node_ids().map(move |of| simulation.peer_knowledge(by, of));
-    let knowledge: Vec<_> = simulation.node_ids().flat_map(knowledge).collect();
     let replicas: Vec<_> = simulation.nodes.iter().map(|node| &node.replica).collect();
-    format!("{replicas:?} {knowledge:?} {:?}", simulation.clients)
+    format!("{replicas:?} {:?}", simulation.clients)
 }
 
 #[test]
@@ -53,10 +51,9 @@ fn shortcuts_change_neither_facts_nor_state() {
         });
         let scenario = Arc::new(scenario);
         for seed in (0..u64::from(crate::runs::runs(2, 40))).map(Seed) {
-            let mut short = Simulation::new(Arc::clone(&scenario), seed);
-            short.track_knowledge();
-            let mut runs =
-                [(short.clone().with_bug(InjectedBug::NoShortcuts), Vec::new()), (short, Vec::new())];
+            let mut runs = [(); 2].map(|()| (Simulation::new(Arc::clone(&scenario), seed), Vec::new()));
+            // Only the general way tracks knowledge.
+            runs[0].0.track_knowledge();
             let mut stream = seed.stream(RandomPurpose::Prediction, [0, 0]);
             for _ in 0..12 {
                 let command = random_command(&mut stream, scenario.replicas.len());

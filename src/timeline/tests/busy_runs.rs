@@ -1,4 +1,4 @@
-//! The quick ways of a busy run beside the plain ones: instant operations, sparse keyframes, and the replay for the fog.
+//! The quick ways of a busy run beside the plain ones: records, sparse keyframes, and the replay for the fog.
 
 use std::sync::Arc;
 
@@ -7,8 +7,11 @@ use crate::{
     base::{KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime},
     net::PartitionShape,
     scenario::{Scenario, WorkloadSpec, builtin_presets},
-    sim::{AskedOperation, Simulation},
-    timeline::{CommandSource, KnowledgeReplay, RunState, Timeline, keyframes::MAX_INTERVAL},
+    sim::{Simulation, StepRecord},
+    timeline::{
+        CommandSource, KnowledgeReplay, RunState, Timeline,
+        keyframes::{INTERVAL, MAX_INTERVAL},
+    },
 };
 
 fn with_workload(mut scenario: Scenario, mean_interval: SimDuration) -> Arc<Scenario> {
@@ -43,37 +46,72 @@ fn step_with_faults(timeline: &mut Timeline) {
 }
 
 #[test]
-fn an_instant_operation_is_judged_as_its_facts_one_by_one() {
-    let (mut reads, mut writes) = (0, 0);
-    for (name, _) in builtin_presets() {
-        let scenario = Scenario::find(name).expect("built in");
-        if scenario.replicas.len() > 9 {
-            continue;
-        }
-        let scenario = with_workload(scenario, SimDuration::millis(100));
+fn a_record_is_judged_as_its_facts_one_by_one() {
+    let mut counts = [0; 5];
+    let presets = builtin_presets().map(|(name, _)| Scenario::find(name).expect("built in"));
+    let small = presets.filter(|scenario| scenario.replicas.len() <= 9);
+    let scenarios = small.map(|scenario| with_workload(scenario, SimDuration::millis(100)));
+    for scenario in scenarios.chain([busy_cluster()]) {
+        let name = scenario.title.clone();
         let mut quick = RunState::new(Simulation::new(scenario, Seed(1)));
-        let RunState { mut ledger, mut meters, mut recorder, .. } = quick.clone();
+        let mut plain = quick.clone();
         for step in 0..1_500 {
-            let (simulation, mut facts) = (&mut quick.simulation, Vec::new());
-            if fault(step).is_none_or(|command| simulation.apply(&command, &mut facts).is_err()) {
-                simulation.step(&mut facts);
+            let mut records = Vec::new();
+            for RunState { simulation, .. } in [&mut quick, &mut plain] {
+                records.clear();
+                if fault(step)
+                    .is_none_or(|command| simulation.record_command(&command, &mut records).is_err())
+                {
+                    simulation.record_step(&mut records);
+                }
             }
-            for fact in &facts {
-                ledger.observe(fact, simulation);
-                meters.observe(fact, &ledger);
-                recorder.observe(fact, simulation, &ledger);
-            }
-            ledger.end_step(&facts, simulation);
-            facts.last().into_iter().for_each(|last| meters.end_step(last.at.at, &ledger));
-            quick.observe_step(&facts);
-            reads += usize::from(AskedOperation::instant_read(&facts).is_some());
-            writes += usize::from(AskedOperation::instant_write(&facts).is_some());
+            let facts = plain.observe_facts(&records);
+            plain.end_step(facts);
+            assert_eq!(quick.observe_step(&records), facts, "{name}");
+            counts[match records.first() {
+                Some(StepRecord::Read(..)) => 0,
+                Some(StepRecord::Write(..)) => 1,
+                Some(StepRecord::Copy(_)) => 2,
+                Some(StepRecord::Ack(_)) => 3,
+                Some(StepRecord::Fact(_)) | None => 4,
+            }] += 1;
         }
-        assert!(format!("{ledger:?}") == format!("{:?}", quick.ledger), "{name}: the ledgers differ");
-        assert!(recorder == quick.recorder, "{name}: the histories differ");
-        assert_eq!(meters, quick.meters, "{name}");
+        assert!(format!("{:?}", plain.ledger) == format!("{:?}", quick.ledger), "{name}: the ledgers differ");
+        assert!(plain.recorder == quick.recorder, "{name}: the histories differ");
+        assert_eq!(plain.meters, quick.meters, "{name}");
     }
-    assert!(reads > 1_000 && writes > 500, "{reads} reads and {writes} writes were instant");
+    assert!(counts.iter().all(|count| *count > 300), "steps by their first record: {counts:?}");
+}
+
+#[test]
+fn a_look_at_the_journal_changes_nothing_that_it_says_later() {
+    let [mut watched, mut unwatched] = [(); 2].map(|()| Timeline::new(busy_cluster(), Seed(4)));
+    let mut visited = Vec::new();
+    for step in 0..900 {
+        step_with_faults(&mut watched);
+        step_with_faults(&mut unwatched);
+        watched.journal().visit_after(step, |fact| visited.push(fact.clone()));
+        assert_eq!(
+            (watched.journal().facts().next_back(), watched.journal().len()),
+            (visited.last(), visited.len())
+        );
+    }
+    assert!(watched.journal().facts().eq(&visited) && unwatched.journal().facts().eq(&visited));
+    watched.seek(visited[700].at);
+    assert!(watched.journal().facts().eq(visited.iter().filter(|fact| fact.at <= visited[700].at)));
+}
+
+#[test]
+fn a_seek_to_a_time_has_the_facts_of_the_steps_before_it() {
+    let mut timeline = Timeline::new(busy_cluster(), Seed(5));
+    while timeline.position().step < MAX_INTERVAL && timeline.step_within(SimTime(u64::MAX)) {}
+    let end = timeline.end().at.0;
+    for round in 1..60 {
+        // Far apart, so that the journal begins anew.
+        timeline.seek_time(SimTime(end / 200 * (round + round % 2 * 140)));
+        let (since, here) = (timeline.journal().complete_since().step, timeline.position().step);
+        assert!(since == 0 || since + INTERVAL <= here, "facts since step {since} at step {here}");
+    }
 }
 
 #[test]

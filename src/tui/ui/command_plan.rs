@@ -1,10 +1,7 @@
 //! What a key does to the cluster: commands, and a sentence that confirms them once the actor has executed them.
 
 use crate::{
-    action::{
-        CausalContext, Command, HealTarget, KeyOperation, NodeFault, NodeStatus, PromotionMethod,
-        SettingChange,
-    },
+    action::{Command, HealTarget, KeyOperation, NodeFault, NodeStatus, PromotionMethod, SettingChange},
     base::NodeId,
     data::{CrdtUpdate, Value, ValueKind},
     lab::{Snapshot, next_value},
@@ -205,5 +202,5 @@ pub(crate) fn next_removal(snapshot: &Snapshot, node: NodeId) -> Result<KeyOpera
 }
 
 fn write(value: Value) -> KeyOperation {
-    KeyOperation::Write { value, context: CausalContext::Last, stamp: None }
+    KeyOperation::write(value)
 }

@@ -1,0 +1,96 @@
+//! The complete state of a run, and how it follows the records of a step.
+
+use crate::{
+    check::{Ledger, Meters, run_history::Recorder},
+    protocol::MessageKind,
+    sim::{Simulation, StepRecord},
+};
+
+/// The complete state at one position: enough to continue the run.
+#[derive(Debug, Clone)]
+pub struct RunState {
+    pub simulation: Simulation,
+    pub ledger: Ledger,
+    pub meters: Meters,
+    /// The newest part of its history.
+    pub recorder: Recorder,
+}
+
+impl RunState {
+    pub(super) fn new(simulation: Simulation) -> Self {
+        let (meters, recorder) = (Meters::default(), Recorder::of_newest());
+        Self { ledger: Ledger::new(&simulation), simulation, meters, recorder }
+    }
+
+    /// Follows the records of the last step, and returns the number of its facts.
+    #[expect(clippy::inline_always, reason = "most steps are hardly longer than a call")]
+    #[inline(always)]
+    pub(super) fn observe_step(&mut self, records: &[StepRecord]) -> usize {
+        let Self { simulation, ledger, meters, recorder } = self;
+        let facts = match records {
+            [StepRecord::Ack(ack)] => {
+                ledger.observe_late_ack(simulation);
+                recorder.observe_answer(ack.op, ack.from);
+                1
+            }
+            [StepRecord::Copy(copy)] => {
+                ledger.observe_copy(copy, simulation);
+                meters.count_sent(MessageKind::WriteAck, 1);
+                3
+            }
+            [StepRecord::Read(..) | StepRecord::Write(..), ..] => self.observe_operation(records),
+            _ => self.observe_facts(records),
+        };
+        self.end_step(facts);
+        facts
+    }
+
+    #[inline]
+    pub(super) fn end_step(&mut self, facts: usize) {
+        self.ledger.end_step(facts, &self.simulation);
+        if facts > 0 {
+            self.meters.end_step(self.simulation.position().at, &self.ledger);
+        }
+    }
+
+    #[inline(never)]
+    fn observe_operation(&mut self, records: &[StepRecord]) -> usize {
+        let Self { simulation, ledger, meters, recorder } = self;
+        match records {
+            [StepRecord::Read(read, found)] => {
+                let staleness = ledger.observe_instant_read(read, found, simulation);
+                meters.observe_read(ledger);
+                recorder.observe_instant_read(read, found, staleness);
+                2
+            }
+            [StepRecord::Write(write, version, over), sent @ ..] => {
+                ledger.observe_instant_write(write, (version, *over, sent.len() as u64), simulation);
+                meters.count_written(write.at.at);
+                meters.count_sent(MessageKind::Write, sent.len() as u64);
+                recorder.observe_instant_write(write, version, sent);
+                4 + sent.len()
+            }
+            _ => self.observe_facts(records),
+        }
+    }
+
+    /// Follows the facts of these records one by one, and returns their number.
+    #[inline(never)]
+    pub(super) fn observe_facts(&mut self, records: &[StepRecord]) -> usize {
+        let mut facts = 0;
+        for record in records {
+            record.visit_facts(|fact| {
+                self.ledger.observe(fact, &self.simulation);
+                self.meters.observe(fact, &self.ledger);
+                self.recorder.observe(fact, &self.simulation, &self.ledger);
+                facts += 1;
+            });
+        }
+        facts
+    }
+
+    /// The size of a clone, in units of about fifty bytes.
+    pub(super) fn weight(&self) -> u64 {
+        self.simulation.weight() + self.ledger.weight() + self.recorder.weight()
+    }
+}
