@@ -97,7 +97,7 @@ fn a_look_at_the_journal_changes_nothing_that_it_says_later() {
         );
     }
     assert!(watched.journal().facts().eq(&visited) && unwatched.journal().facts().eq(&visited));
-    watched.seek(visited[700].at);
+    watched.journal.truncate_after(visited[700].at.step);
     assert!(watched.journal().facts().eq(visited.iter().filter(|fact| fact.at <= visited[700].at)));
 }
 
