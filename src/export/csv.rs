@@ -1,19 +1,19 @@
 //! CSV by RFC 4180: a header, then a line for each operation, ended by CR LF; a field with a comma, a quote or a line
 //! break stands in quotes. Blanks separate the items of a list, and an unknown value is empty. Times are nanoseconds.
 
-use super::words::{self, NameLookup};
+use super::words;
 use crate::{
     base::KeyId,
     check::run_history::{RunHistory, RunOperation},
-    sim::OperationOutcome,
+    sim::{DisplayNames, OperationOutcome},
 };
 
 /// The name of a column, and the function that fills it.
-type CsvColumn = (&'static str, fn(&RunOperation, NameLookup<'_>) -> String);
+type CsvColumn = (&'static str, fn(&RunOperation, &DisplayNames) -> String);
 
 const COLUMNS: [CsvColumn; 23] = [
     ("op", |one, _| one.op.0.to_string()),
-    ("client", |one, names| names.client(one.client)),
+    ("client", |one, names| words::client_name(one.client, names)),
     ("key", |one, names| names.key(one.key).to_owned()),
     ("action", |one, _| one.act.verb().to_owned()),
     ("value", |one, _| or_empty(one.act.argument())),
@@ -37,18 +37,17 @@ const COLUMNS: [CsvColumn; 23] = [
     ("write", |one, _| or_empty(one.write())),
     ("context", |one, names| {
         let entry = |(actor, counter): (String, u32)| format!("{actor}:{counter}");
-        let context = |vector| format!("{{{}}}", list(names.vector(vector).into_iter().map(entry)));
-        list(one.versions().iter().map(|version| context(&version.context)))
+        let entries = |vector| list(words::vector_entries(vector, names).into_iter().map(entry));
+        list(one.versions().iter().map(|version| format!("{{{}}}", entries(&version.context))))
     }),
     ("stale_versions", |one, _| or_empty(one.staleness.as_ref().map(|staleness| staleness.versions))),
     ("stale_ns", |one, _| or_empty(one.staleness.as_ref().map(|late| one.invoked.at.at.since(late.since).0))),
 ];
 
-pub(super) fn text(history: &RunHistory, key: Option<KeyId>, names: NameLookup<'_>) -> String {
-    let mut text = String::new();
-    write_row(&mut text, &COLUMNS.map(|(name, _)| name.to_owned()));
+pub(super) fn text(history: &RunHistory, key: Option<KeyId>, names: &DisplayNames) -> String {
+    let mut text = row(&COLUMNS.map(|(name, _)| name.to_owned()));
     for operation in words::operations_on(history, key) {
-        write_row(&mut text, &COLUMNS.map(|(_, field)| field(operation, names)));
+        text += &row(&COLUMNS.map(|(_, field)| field(operation, names)));
     }
     text
 }
@@ -61,9 +60,8 @@ fn list(items: impl Iterator<Item: ToString>) -> String {
     items.map(|item| item.to_string()).collect::<Vec<_>>().join(" ")
 }
 
-fn write_row(text: &mut String, fields: &[String; 23]) {
-    text.push_str(&fields.each_ref().map(|field| csv_field(field)).join(","));
-    text.push_str("\r\n");
+fn row(fields: &[String; 23]) -> String {
+    fields.each_ref().map(|field| csv_field(field)).join(",") + "\r\n"
 }
 
 /// In quotes if RFC 4180 asks for them.

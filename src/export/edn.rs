@@ -4,7 +4,7 @@
 
 use std::fmt::Write as _;
 
-use super::words::{self, NameLookup};
+use super::words;
 use crate::{
     action::Command,
     base::KeyId,
@@ -12,14 +12,11 @@ use crate::{
         history::{HistoryOutcome, HistoryValue},
         run_history::{Event, Fault, FaultKind, Phase, RunHistory, Unmodelled},
     },
+    sim::{DisplayNames, Simulation},
 };
 
-pub(super) fn text(
-    history: &RunHistory,
-    key: Option<KeyId>,
-    names: NameLookup<'_>,
-) -> Result<String, Unmodelled> {
-    let modelled = history.modelled(key, names.simulation)?;
+pub(super) fn text(history: &RunHistory, key: Option<KeyId>, run: &Simulation) -> Result<String, Unmodelled> {
+    let (modelled, names) = (history.modelled(key, run)?, &run.names());
     let mut lines = Vec::new();
     let mut faults = history.faults.iter().peekable();
     for event in &modelled.events {
@@ -57,7 +54,7 @@ fn event_fields(event: &Event, history: &RunHistory) -> String {
     fields
 }
 
-fn fault_fields(fault: &Fault, names: NameLookup<'_>) -> [String; 2] {
+fn fault_fields(fault: &Fault, names: &DisplayNames) -> [String; 2] {
     // The names that Jepsen's own nemeses use.
     let function = match &fault.kind {
         FaultKind::Partition { .. } => "start-partition",

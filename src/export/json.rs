@@ -4,20 +4,19 @@
 
 use serde_json::{Value, json};
 
-use super::words::{self, NameLookup};
+use super::words;
 use crate::{
     base::{ClientId, KeyId, Seed, WriteId},
     check::run_history::{Fault, FaultKind, Point, RunHistory, RunOperation},
     data::{self, Version},
-    sim::OperationOutcome,
+    sim::{DisplayNames, OperationOutcome, Simulation},
 };
 
 /// Raised whenever a field changes its meaning or goes.
 const SCHEMA: &str = "laggard-history/2";
 
-pub(super) fn text(history: &RunHistory, seed: Seed, key: Option<KeyId>, names: NameLookup<'_>) -> String {
-    let simulation = names.simulation;
-    let scenario = simulation.scenario();
+pub(super) fn text(history: &RunHistory, seed: Seed, key: Option<KeyId>, simulation: &Simulation) -> String {
+    let (scenario, names) = (simulation.scenario(), &simulation.names());
     let operations: Vec<Value> =
         words::operations_on(history, key).map(|one| operation(one, names)).collect();
     let initial: serde_json::Map<String, Value> =
@@ -27,7 +26,7 @@ pub(super) fn text(history: &RunHistory, seed: Seed, key: Option<KeyId>, names: 
                "drift_ppm": replica.drift})
     });
     let clients = simulation.clients().iter().enumerate().map(|(index, client)| {
-        let name = names.client(ClientId::at(index));
+        let name = words::client_name(ClientId::at(index), names);
         json!({"name": name, "at": names.node(client.node), "guarantees": client.policy.guarantees})
     });
     let document = json!({
@@ -47,7 +46,7 @@ pub(super) fn text(history: &RunHistory, seed: Seed, key: Option<KeyId>, names: 
     format!("{document:#}\n")
 }
 
-fn operation(operation: &RunOperation, names: NameLookup<'_>) -> Value {
+fn operation(operation: &RunOperation, names: &DisplayNames) -> Value {
     let found = match &operation.answer {
         Some(OperationOutcome::Found(held)) => Some(held.versions()),
         _ => None,
@@ -63,7 +62,7 @@ fn operation(operation: &RunOperation, names: NameLookup<'_>) -> Value {
     });
     json!({
         "op": operation.op.0,
-        "client": names.client(operation.client),
+        "client": words::client_name(operation.client, names),
         "key": names.key(operation.key),
         "action": operation.act.verb(),
         "value": operation.act.argument().as_ref().map(value),
@@ -84,7 +83,7 @@ fn operation(operation: &RunOperation, names: NameLookup<'_>) -> Value {
     })
 }
 
-fn answer_of(answer: &OperationOutcome, names: NameLookup<'_>) -> Value {
+fn answer_of(answer: &OperationOutcome, names: &DisplayNames) -> Value {
     let mut object = words::answer_details(answer);
     if let OperationOutcome::NotPrimary { primary } = answer {
         object["primary"] = primary.map(|node| names.node(node)).into();
@@ -93,18 +92,18 @@ fn answer_of(answer: &OperationOutcome, names: NameLookup<'_>) -> Value {
     object
 }
 
-fn version(version: &Version, names: NameLookup<'_>) -> Value {
-    let vector = Value::from_iter(names.vector(&version.context));
+fn version(version: &Version, names: &DisplayNames) -> Value {
+    let vector = Value::from_iter(words::vector_entries(&version.context, names));
     json!({
         "write": version.id.to_string(),
         "value": value(&version.value),
         "stamp": {"time": version.stamp.time, "count": version.stamp.count},
-        "dot": {"actor": names.actor(version.dot.node), "counter": version.dot.counter},
+        "dot": {"actor": names.scenario().actor_name(version.dot.node), "counter": version.dot.counter},
         "context": vector,
     })
 }
 
-fn fault(fault: &Fault, names: NameLookup<'_>) -> Value {
+fn fault(fault: &Fault, names: &DisplayNames) -> Value {
     let (kind, about) = words::describe_fault(&fault.kind, names);
     let mut object = json!({"at": point(fault.at), "kind": kind, "about": about});
     match &fault.kind {

@@ -12,7 +12,7 @@ use crate::{
     sim::{Fact, Simulation},
 };
 
-use super::{csv, edn, json, shiviz, words::NameLookup};
+use super::{csv, edn, json, shiviz};
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -30,7 +30,6 @@ pub enum ExportFormat {
 pub struct ExportedRun {
     pub timeline: Timeline,
     pub history: RunHistory,
-    seed: Seed,
     shiviz: Option<String>,
 }
 
@@ -53,7 +52,7 @@ pub fn find_key(simulation: &Simulation, name: &str) -> Result<KeyId, ExportErro
 impl ExportedRun {
     /// Plays `scenario` as `laggard run` does. Messages are recorded only for ShiViz.
     pub fn from_scenario(scenario: &Arc<Scenario>, seed: Seed, format: ExportFormat) -> Self {
-        Self::record(scenario, seed, format, |each| lab::run(scenario, seed, each).timeline)
+        Self::record(scenario, format, |each| lab::run(scenario, seed, each).timeline)
     }
 
     /// Replays a session up to the present instant.
@@ -61,13 +60,12 @@ impl ExportedRun {
         let log = snapshot.commands_so_far().map_err(ExportError::CannotReplay)?.to_vec();
         let (scenario, seed) = (&snapshot.scenario, snapshot.seed);
         let (timeline, end) = (Timeline::new(Arc::clone(scenario), seed), snapshot.view.position);
-        Ok(Self::record(scenario, seed, format, |each| lab::replay(timeline, (&log, end), each)))
+        Ok(Self::record(scenario, format, |each| lab::replay(timeline, (&log, end), each)))
     }
 
     /// `run` passes every fact to the recorder.
     fn record(
         scenario: &Arc<Scenario>,
-        seed: Seed,
         format: ExportFormat,
         run: impl FnOnce(&mut dyn FnMut(&Timeline, &Fact)) -> Timeline,
     ) -> Self {
@@ -79,19 +77,18 @@ impl ExportedRun {
                 log.observe(fact, timeline);
             }
         });
-        Self { timeline, history: recorder.finish(), seed, shiviz: log.map(|log| log.text()) }
+        Self { timeline, history: recorder.finish(), shiviz: log.map(|log| log.text()) }
     }
 
     /// The run as text. `key` limits it to one key's operations, in formats that have operations.
     pub fn text(&self, format: ExportFormat, key: Option<&str>) -> Result<String, ExportError> {
         let simulation = self.timeline.simulation();
         let key = key.map(|name| find_key(simulation, name)).transpose()?;
-        let names = NameLookup { simulation, names: &simulation.names() };
         match format {
             ExportFormat::Shiviz => Ok(self.shiviz.clone().unwrap_or_default()),
-            ExportFormat::Edn => edn::text(&self.history, key, names).map_err(ExportError::Unmodelled),
-            ExportFormat::Json => Ok(json::text(&self.history, self.seed, key, names)),
-            ExportFormat::Csv => Ok(csv::text(&self.history, key, names)),
+            ExportFormat::Edn => edn::text(&self.history, key, simulation).map_err(ExportError::Unmodelled),
+            ExportFormat::Json => Ok(json::text(&self.history, self.timeline.seed(), key, simulation)),
+            ExportFormat::Csv => Ok(csv::text(&self.history, key, &simulation.names())),
         }
     }
 }

@@ -1,54 +1,33 @@
 //! Names and short words for what a history has.
 
-use std::{fmt::Write as _, ops::Deref};
+use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
 use crate::{
-    action::{ClientSpec, Command},
-    base::{ClientId, KeyId, NodeId},
+    action::Command,
+    base::{ClientId, KeyId},
     check::{
         history::HistoryOutcome,
         run_history::{FaultKind, RunHistory, RunOperation},
     },
     data::{self, VersionVector},
     sentences::{config_text, partition_name, partition_text},
-    sim::{DisplayNames, OperationOutcome, Simulation},
+    sim::{DisplayNames, OperationOutcome},
 };
 
-/// The names of a run; clients of one name are told apart.
-#[derive(Clone, Copy)]
-pub(super) struct NameLookup<'a> {
-    pub(super) simulation: &'a Simulation,
-    pub(super) names: &'a DisplayNames,
-}
-
-impl Deref for NameLookup<'_> {
-    type Target = DisplayNames;
-
-    fn deref(&self) -> &DisplayNames {
-        self.names
+/// `ann#2` is the second client of that name.
+pub(super) fn client_name(client: ClientId, names: &DisplayNames) -> String {
+    let name = names.client(client);
+    match (0..client.index()).filter(|earlier| names.client(ClientId::at(*earlier)) == name).count() {
+        0 => name.to_owned(),
+        earlier => format!("{name}#{}", earlier + 1),
     }
 }
 
-impl NameLookup<'_> {
-    /// `ann#2` is the second client of that name.
-    pub(super) fn client(self, client: ClientId) -> String {
-        let (before, others) = self.simulation.clients().split_at(client.index());
-        let Some(ClientSpec { name, .. }) = others.first() else { return "?".to_owned() };
-        match before.iter().filter(|other| other.name == *name).count() {
-            0 => name.to_string(),
-            earlier => format!("{name}#{}", earlier + 1),
-        }
-    }
-
-    pub(super) fn actor(self, actor: NodeId) -> String {
-        self.scenario().actor_name(actor)
-    }
-
-    pub(super) fn vector(self, vector: &VersionVector) -> Vec<(String, u32)> {
-        vector.entries().map(|(actor, counter)| (self.actor(actor), counter)).collect()
-    }
+/// Each actor by its name, with its counter.
+pub(super) fn vector_entries(vector: &VersionVector, names: &DisplayNames) -> Vec<(String, u32)> {
+    vector.entries().map(|(actor, counter)| (names.scenario().actor_name(actor), counter)).collect()
 }
 
 /// All operations, or those on one key.
@@ -81,16 +60,16 @@ pub fn answer_details(answer: &OperationOutcome) -> Value {
 }
 
 /// The name of a fault, and what it hit.
-pub(super) fn describe_fault(kind: &FaultKind, names: NameLookup<'_>) -> (&'static str, String) {
+pub(super) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'static str, String) {
     match kind {
         FaultKind::Partition { id, name, shape } => {
-            ("partition", partition_text(*id, (name.as_deref(), shape), &names))
+            ("partition", partition_text(*id, (name.as_deref(), shape), names))
         }
         FaultKind::Healed { id, .. } => ("heal", partition_name(*id)),
         FaultKind::Node { node, fault, .. } => (fault.info().name, names.node(*node).to_owned()),
         FaultKind::Turned(command) => {
             let kind = if matches!(**command, Command::Skew { .. }) { "skew" } else { "set" };
-            (kind, config_text(command, &names))
+            (kind, config_text(command, names))
         }
     }
 }
