@@ -7,7 +7,9 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::{
     check::{
-        history::{History, HistoryOutcome, HistoryValue, ObjectAction, ObjectHistory, SourceLines},
+        history::{
+            History, HistoryOutcome, HistoryValue, ObjectAction, Operation, RecordedOperation, SourceLines,
+        },
         linear::{HistoryVerdict, ObjectVerdict, Witness},
     },
     histories::HistoryFormat,
@@ -30,7 +32,7 @@ pub struct ImportedHistory {
 }
 
 /// The position of an operation in a [`History`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum OperationIndex {
     OfObject {
         object: u32,
@@ -40,10 +42,18 @@ pub(super) enum OperationIndex {
     Uninformative(u32),
 }
 
+/// Rows are sorted by these fields, in this order.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct RowKey {
+    invoked: u64,
+    line: usize,
+    index: OperationIndex,
+}
+
 #[derive(Debug)]
 pub(crate) struct HistoryRows {
     pub(super) imported: ImportedHistory,
-    operations: Vec<OperationIndex>,
+    operations: Vec<RowKey>,
     columns: Vec<TableColumn>,
     end: u64,
     /// By row: the evidence of violations.
@@ -65,18 +75,21 @@ pub(super) struct OperationDetails<'a> {
 
 impl HistoryRows {
     pub(super) fn new(imported: ImportedHistory) -> Self {
-        let ImportedHistory { history, .. } = &imported;
-        let mut operations: Vec<OperationIndex> = Vec::new();
-        for (object, ObjectHistory { operations: of_object, .. }) in history.objects.iter().enumerate() {
-            operations.extend((0..of_object.len()).map(|at| OperationIndex::of_object(object, at)));
+        let (mut operations, mut end) = (Vec::new(), 0);
+        let mut add = |index, invoked, returned: Option<u64>, lines: SourceLines| {
+            operations.push(RowKey { invoked, line: lines.invoked, index });
+            end = returned.unwrap_or(invoked).max(end);
+        };
+        for (object, history) in imported.history.objects.iter().enumerate() {
+            for (at, it) in history.operations.iter().enumerate() {
+                add(OperationIndex::of_object(object, at), it.invoked, it.returned, it.lines);
+            }
         }
-        operations
-            .extend((0..history.uninformative.len()).map(|at| OperationIndex::Uninformative(narrow(at))));
-        let mut rows =
-            Self { imported, operations: Vec::new(), columns: Vec::new(), end: 0, marks: BTreeMap::new() };
-        operations.sort_by_key(|index| rows.order(*index));
-        rows.end = operations.iter().map(|index| rows.times(*index).2).max().unwrap_or(0);
-        rows.operations = operations;
+        for (at, it) in imported.history.uninformative.iter().enumerate() {
+            add(OperationIndex::Uninformative(narrow(at)), it.invoked, it.returned, it.lines);
+        }
+        operations.sort();
+        let mut rows = Self { imported, operations, columns: Vec::new(), end, marks: BTreeMap::new() };
         rows.columns = rows.fit_columns();
         rows
     }
@@ -84,8 +97,8 @@ impl HistoryRows {
     /// Columns as wide as their contents.
     fn fit_columns(&self) -> Vec<TableColumn> {
         let (mut lines, mut process, mut key, mut what) = (5, 7, 0, 9);
-        for index in self.operations.iter().take(SAMPLE) {
-            let details = self.details(*index);
+        for row in self.operations.iter().take(SAMPLE) {
+            let details = self.details(row.index);
             lines = lines.max(width(&line_range(details.lines)));
             process = process.max(width(&truncated(&details.process)));
             key = key.max(details.key.map_or(0, |key| width(&truncated(key)).max(3)));
@@ -93,7 +106,7 @@ impl HistoryRows {
             what = what.max(width(details.function) + value);
         }
         if let Some(last) = self.operations.last() {
-            lines = lines.max(width(&line_range(self.details(*last).lines)));
+            lines = lines.max(width(&line_range(self.details(last.index).lines)));
         }
         let process = process.min(20);
         vec![
@@ -110,75 +123,55 @@ impl HistoryRows {
         match index {
             OperationIndex::OfObject { object, at } => {
                 let object = &self.imported.history.objects[object as usize];
-                let operation = &object.operations[at as usize];
-                let operand = Some(truncated(&ActionOperand(&operation.action)));
-                let is_read = matches!(operation.action, ObjectAction::Read(_));
+                let Operation { ref process, ref function, ref action, invoked, returned, lines } =
+                    object.operations[at as usize];
+                let (key, operand) = (object.key.as_ref(), Some(truncated(&ActionOperand(action))));
+                let is_read = matches!(action, ObjectAction::Read(_));
                 let (argument, result) = if is_read { (None, operand) } else { (operand, None) };
-                let outcome =
-                    if operation.returned.is_some() { HistoryOutcome::Ok } else { HistoryOutcome::Unknown };
+                let outcome = if returned.is_some() { HistoryOutcome::Ok } else { HistoryOutcome::Unknown };
                 OperationDetails {
-                    process: &operation.process,
-                    key: object.key.as_ref(),
-                    function: &operation.function,
+                    process,
+                    key,
+                    function,
                     outcome,
-                    invoked: operation.invoked,
-                    returned: operation.returned,
-                    lines: operation.lines,
+                    invoked,
+                    returned,
+                    lines,
                     argument,
                     result,
                 }
             }
             OperationIndex::Uninformative(at) => {
-                let operation = &self.imported.history.uninformative[at as usize];
+                let it = &self.imported.history.uninformative[at as usize];
+                let RecordedOperation {
+                    ref process, ref function, outcome, invoked, returned, lines, ..
+                } = *it;
+                let (key, result) = (it.key.as_ref(), None);
+                let argument = (it.argument != HistoryValue::Nil).then(|| truncated(&it.argument));
                 OperationDetails {
-                    process: &operation.process,
-                    key: operation.key.as_ref(),
-                    function: &operation.function,
-                    outcome: operation.outcome,
-                    invoked: operation.invoked,
-                    returned: operation.returned,
-                    lines: operation.lines,
-                    argument: (operation.argument != HistoryValue::Nil)
-                        .then(|| truncated(&operation.argument)),
-                    result: None,
+                    process,
+                    key,
+                    function,
+                    outcome,
+                    invoked,
+                    returned,
+                    lines,
+                    argument,
+                    result,
                 }
             }
         }
     }
 
     pub(super) fn operation_index(&self, row: usize) -> Option<OperationIndex> {
-        self.operations.get(row).copied()
+        Some(self.operations.get(row)?.index)
     }
 
     pub(super) fn row_of(&self, object: usize, at: usize) -> Option<usize> {
-        self.imported.history.objects.get(object)?.operations.get(at)?;
-        let wanted = OperationIndex::of_object(object, at);
-        let order = self.order(wanted);
-        let first = self.operations.partition_point(|index| self.order(*index) < order);
-        let mut same = self.operations[first..].iter().take_while(|index| self.order(**index) == order);
-        same.position(|index| *index == wanted).map(|offset| first + offset)
-    }
-
-    /// Rows are sorted by this: invocation, then line.
-    fn order(&self, index: OperationIndex) -> (u64, usize) {
-        let (invoked, line, _) = self.times(index);
-        (invoked, line)
-    }
-
-    /// The invocation, its line, and the return if there is one, else the invocation again.
-    fn times(&self, index: OperationIndex) -> (u64, usize, u64) {
-        let history = &self.imported.history;
-        let (invoked, lines, returned) = match index {
-            OperationIndex::OfObject { object, at } => {
-                let operation = &history.objects[object as usize].operations[at as usize];
-                (operation.invoked, operation.lines, operation.returned)
-            }
-            OperationIndex::Uninformative(at) => {
-                let operation = &history.uninformative[at as usize];
-                (operation.invoked, operation.lines, operation.returned)
-            }
-        };
-        (invoked, lines.invoked, returned.unwrap_or(invoked))
+        let Operation { invoked, lines, .. } =
+            self.imported.history.objects.get(object)?.operations.get(at)?;
+        let index = OperationIndex::of_object(object, at);
+        self.operations.binary_search(&RowKey { invoked: *invoked, line: lines.invoked, index }).ok()
     }
 
     /// Marks the evidence of each violation.
@@ -250,7 +243,7 @@ impl RowSource for HistoryRows {
     }
 
     fn row(&self, row: usize) -> TableRow {
-        let details = self.details(self.operations[row]);
+        let details = self.details(self.operations[row].index);
         let plain = |text: String, role| -> TableCell { vec![(text, CellStyle::Plain(role))] };
         let mark = self.marks.get(&row).copied().unwrap_or(match details.outcome {
             HistoryOutcome::Fail => RowMark::Failed,
