@@ -94,71 +94,43 @@ pub struct Animation<'a> {
     pub frame_interval: SimDuration,
 }
 
-struct AnimationRenderer<'a, F> {
-    animation: Animation<'a>,
-    playback: Timeline,
-    run_time: SimTime,
-    /// The time since the animation began.
-    film_time: Duration,
-    /// For the longest text of the preset: the cluster never moves.
-    rows: u16,
-    on_frame: F,
-}
-
 impl<'a> Animation<'a> {
     /// Calls `on_frame` for every picture; gives the duration.
-    pub fn play(self, on_frame: impl FnMut(AnimationFrame<'a>)) -> Duration {
+    pub fn play(self, mut on_frame: impl FnMut(AnimationFrame<'a>)) -> Duration {
+        let moments = self.moments();
+        // For the longest text of the preset: the cluster never moves.
+        let rows = moments.iter().filter_map(|(_, said)| Some(self.options.prompt_rows((*said)?))).max();
+        let run_time = |at: SimTime| Duration::from_nanos(at.since(self.range.0).0);
+        let (mut playback, mut pauses) = (self.report.timeline.restarted(), Duration::ZERO);
+        for (moment, said) in moments {
+            playback.replay_to(&self.report.timeline, moment);
+            let picture = render_picture(&playback, self.focus, self.options, (said, rows.unwrap_or(0)));
+            let (caption, converged) = (said.map(LessonPrompt::text), playback.simulation().converged());
+            on_frame(AnimationFrame { at: run_time(moment.at) + pauses, picture, caption, converged });
+            if let Some(text) = caption {
+                let letters = u32::try_from(text.chars().count()).unwrap_or(u32::MAX);
+                pauses += READING_TIMES.0 + READING_TIMES.1.saturating_mul(letters);
+            }
+        }
+        run_time(self.range.1) + pauses + READING_TIMES.2
+    }
+
+    /// The moment of each picture: both ends, each text of the preset, and the steps between them.
+    fn moments(self) -> Vec<(RunPosition, Option<&'a LessonPrompt>)> {
         let (from, to) = self.range;
-        let texts: Vec<_> = self.report.said.iter().filter(|(at, _)| (from..=to).contains(&at.at)).collect();
-        let rows = texts.iter().map(|(_, said)| self.options.prompt_rows(said)).max().unwrap_or(0);
-        let playback = self.report.timeline.restarted();
-        let film_time = Duration::ZERO;
-        let mut renderer =
-            AnimationRenderer { animation: self, playback, run_time: from, film_time, rows, on_frame };
-        if texts.first().is_none_or(|(at, _)| at.at > from) {
-            renderer.show(from);
+        let silent = |at| (RunPosition::end_of_instant(at), None);
+        let texts = self.report.said.iter().filter(|(at, _)| (from..=to).contains(&at.at));
+        let mut texts = texts.map(|(at, said)| (*at, Some(said))).peekable();
+        let mut moments = vec![texts.next_if(|(at, _)| at.at == from).unwrap_or(silent(from))];
+        for next in texts.chain([silent(to)]) {
+            while let Some((last, _)) = moments.last()
+                && last.at + self.frame_interval < next.0.at
+            {
+                moments.push(silent(last.at + self.frame_interval));
+            }
+            moments.push(next);
         }
-        for (at, said) in texts {
-            renderer.play_until(at.at);
-            renderer.playback.replay_to(&self.report.timeline, *at);
-            renderer.emit_frame(Some(said));
-        }
-        renderer.play_until(to);
-        renderer.show(to);
-        renderer.film_time + READING_TIMES.2
-    }
-}
-
-impl<'a, F: FnMut(AnimationFrame<'a>)> AnimationRenderer<'a, F> {
-    /// Goes on to `to` and shows the moments before it.
-    fn play_until(&mut self, to: SimTime) {
-        while self.run_time + self.animation.frame_interval < to {
-            self.advance_time(self.run_time + self.animation.frame_interval);
-            self.show(self.run_time);
-        }
-        self.advance_time(to);
-    }
-
-    fn advance_time(&mut self, to: SimTime) {
-        self.film_time += Duration::from_nanos(to.since(self.run_time).0);
-        self.run_time = to;
-    }
-
-    fn show(&mut self, at: SimTime) {
-        self.playback.replay_to(&self.animation.report.timeline, RunPosition::end_of_instant(at));
-        self.emit_frame(None);
-    }
-
-    fn emit_frame(&mut self, said: Option<&'a LessonPrompt>) {
-        let Animation { focus, options, .. } = self.animation;
-        let timeline = &self.playback;
-        let picture = render_picture(timeline, focus, options, (said, self.rows));
-        let (caption, converged) = (said.map(LessonPrompt::text), timeline.simulation().converged());
-        (self.on_frame)(AnimationFrame { at: self.film_time, picture, caption, converged });
-        if let Some(text) = caption {
-            let letters = u32::try_from(text.chars().count()).unwrap_or(u32::MAX);
-            self.film_time += READING_TIMES.0 + READING_TIMES.1.saturating_mul(letters);
-        }
+        moments
     }
 }
 
