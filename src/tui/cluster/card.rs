@@ -22,7 +22,7 @@ use crate::terminal::paint::{ColourRole, Line, Painter, Rect, Span, inside, narr
 use super::card_layout::{CardLayout, CardSize, LayoutGeometry};
 pub(crate) use badges::answer_text;
 use badges::{badges, clients_line, describe_last_answer, fit_badges, min_width, tile_badges};
-use text::{Verbosity, describe_upstream, fit_state, member_line, state, traffic, unconfirmed, vector};
+use text::{describe_upstream, member_line, state, traffic, unconfirmed, vector};
 
 pub(crate) use context::CardContext;
 pub(crate) use text::{status_word, summary_line, summary_lines, value_spans};
@@ -90,7 +90,8 @@ fn top_edge_text(paint: &Painter<'_>, size: CardSize, free: usize, ctx: CardCont
 
 /// State and badges.
 fn draw_small_bottom_edge(paint: &mut Painter<'_>, edge: Rect, ctx: CardContext<'_>) {
-    let line = padded(state(paint, ctx, Verbosity::Short));
+    // Always the short form.
+    let line = padded(state(paint, ctx, 0));
     let room = usize::from(edge.width).saturating_sub(line.width() + 3);
     let badges = fit_badges(&badges(ctx, CardSize::Small), room);
     if !badges.is_empty() {
@@ -134,7 +135,7 @@ fn body_lines(paint: &Painter<'_>, size: CardSize, width: usize, ctx: CardContex
     let doubt = unconfirmed(ctx).map(|text| paint.span_line(text, ColourRole::Error));
     let member =
         doubt.or_else(|| member_line(paint, ctx, width)).unwrap_or_else(|| vector(paint, ctx, width));
-    let mut lines = vec![Line::from(fit_state(paint, ctx, width)), member];
+    let mut lines = vec![Line::from(state(paint, ctx, width)), member];
     if size == CardSize::Large {
         let upstream = || Some(paint.span_line(describe_upstream(paint, ctx, width)?, ColourRole::Dim));
         let clock = text::clock(paint, ctx).or_else(upstream);

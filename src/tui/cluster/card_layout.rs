@@ -2,7 +2,7 @@
 //! [`ring`](super::ring) and [`zones`](super::zones) lay out the others. Also the paths of messages around cards, cell by
 //! cell.
 
-use std::collections::VecDeque;
+use std::{cmp::Reverse, collections::VecDeque};
 
 use crate::{
     base::ZoneId,
@@ -255,33 +255,25 @@ impl CardLayout {
             CardSize::Tile => usize::from(area.width / WIDE_TILE).clamp(1, count.max(1)),
             _ => usual_columns(count),
         };
-        let mut best: Option<((usize, u16), Self)> = None;
-        for columns in 1..=count.max(1) {
+        let arrange = |columns: usize| {
             let rows = count.div_ceil(columns);
-            let (Ok(c), Ok(r)) = (u16::try_from(columns), u16::try_from(rows)) else { break };
+            let (c, r) = (u16::try_from(columns).ok()?, u16::try_from(rows).ok()?);
             let each = area.width / c;
             // Only messages need streets, and there are none between tiles.
             let width = if size.has_frame() { each * 2 / 3 } else { each.saturating_sub(gap.0) };
             let width = width.clamp(min_width, *max_width);
-            let free =
-                |all: u16, used: u16, parts: u16| all.checked_sub(used).map(|free| free / parts.max(1));
-            let across = free(area.width, width.saturating_mul(c), c);
-            let down = free(area.height, height.saturating_mul(r), r);
-            let (Some(gap_x), Some(gap_y)) = (across, down) else { continue };
+            let gap_x = area.width.checked_sub(width.saturating_mul(c))? / c;
+            let gap_y = area.height.checked_sub(height.saturating_mul(r))? / r.max(1);
             // A single card in a row needs no street beside it; a single row needs one below.
-            let tight_x = columns > 1 && gap_x < gap.0;
-            if tight_x || gap_y < gap.1 || (columns - 1) * rows >= count && columns > 1 {
-                continue;
-            }
-            let cost = (columns.abs_diff(usual), u16::MAX - gap_x.min(gap_y.saturating_mul(5)));
-            if best.as_ref().is_none_or(|(min, _)| cost < *min) {
-                let corner = (area.x + gap_x / 2, area.y + gap_y / 2);
-                let cards = grid(count, columns, corner, (width, height), (gap_x, gap_y));
-                let geometry = LayoutGeometry::Rows;
-                best = Some((cost, Self { size, columns, geometry, cards, area, gap: (gap_x, gap_y) }));
-            }
-        }
-        best.map(|(_, layout)| layout)
+            let suits_columns = columns == 1 || (gap_x >= gap.0 && (columns - 1) * rows < count);
+            (suits_columns && gap_y >= gap.1).then_some((columns, width, (gap_x, gap_y)))
+        };
+        let (columns, width, gap) =
+            (1..=count.max(1)).filter_map(arrange).min_by_key(|(columns, _, gap)| {
+                (columns.abs_diff(usual), Reverse(gap.0.min(gap.1.saturating_mul(5))))
+            })?;
+        let cards = grid(count, columns, (area.x + gap.0 / 2, area.y + gap.1 / 2), (width, height), gap);
+        Some(Self { size, columns, geometry: LayoutGeometry::Rows, cards, area, gap })
     }
 
     /// The heat map: as many cells as there is room for.

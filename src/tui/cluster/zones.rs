@@ -7,7 +7,7 @@
 //! │ ╭ 2 ber ─ w1 ╮  ▲w2  │    ▒    │ ╭ 5 sfo ─ w1 ╮       │
 //! ```
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, ops::Range};
 
 use crate::{
     base::ZoneId,
@@ -48,8 +48,7 @@ pub(super) fn layout(zones: &[Option<ZoneId>], area: Rect) -> Option<CardLayout>
     for (index, zone) in zones.iter().enumerate() {
         groups.entry((zone.is_none(), *zone)).or_default().push(index);
     }
-    let groups: Vec<ZoneMembers> =
-        groups.iter().map(|((_, zone), members)| (*zone, members.clone())).collect();
+    let groups: Vec<ZoneMembers> = groups.into_iter().map(|((_, zone), members)| (zone, members)).collect();
     // Many boxes in a row come first, because terminals are wide.
     let columns = || (1..=groups.len()).rev();
     let ways = DIMENSIONS.iter().flat_map(|cards| BOX_GAPS.iter().map(move |gap| (cards, *gap)));
@@ -136,15 +135,18 @@ fn lane_corners(home: &ZoneBox, a: Rect, b: Rect, shift: u16) -> Option<Corners>
     Some(vec![(a.right(), leave), (lane, leave), (lane, enter), (b.right(), enter)])
 }
 
+/// The first, the middle and the last cell of the street between two ranges of columns, or of rows.
+fn crossing(from: Range<u16>, to: Range<u16>) -> Option<[u16; 3]> {
+    let is_forward = from.start < to.start;
+    let start = if is_forward { from.end } else { from.start.checked_sub(1)? };
+    let end = if is_forward { to.start.checked_sub(1)? } else { to.end };
+    Some([start, u16::midpoint(start, end), end])
+}
+
 /// Across the street between two areas, from the middle row of card `a` in one to that of card `b` in the other.
 fn across_corners((from, a): (Rect, Rect), (to, b): (Rect, Rect)) -> Option<Corners> {
     let (leave, enter) = (a.y + a.height / 2, b.y + b.height / 2);
-    let (start, end) = if from.x < to.x {
-        (from.right(), to.x.checked_sub(1)?)
-    } else {
-        (from.x.checked_sub(1)?, to.right())
-    };
-    let lane = u16::midpoint(start, end);
+    let [start, lane, end] = crossing(from.x..from.right(), to.x..to.right())?;
     Some(vec![(start, leave), (lane, leave), (lane, enter), (end, enter)])
 }
 
@@ -155,12 +157,8 @@ fn outer_corners((home, a): (&ZoneBox, Rect), (away, b): (&ZoneBox, Rect), shift
         (0, 1) => across_corners((home.area, a), (away.area, b)),
         (1, 0) => {
             let column = |card: Rect| card.x + card.width / 2 + shift;
-            let (start, end) = if home.area.y < away.area.y {
-                (home.area.bottom(), away.area.y.checked_sub(1)?)
-            } else {
-                (home.area.y.checked_sub(1)?, away.area.bottom())
-            };
-            let lane = u16::midpoint(start, end);
+            let [start, lane, end] =
+                crossing(home.area.y..home.area.bottom(), away.area.y..away.area.bottom())?;
             Some(vec![(column(a), start), (column(a), lane), (column(b), lane), (column(b), end)])
         }
         _ => None,

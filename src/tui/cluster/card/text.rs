@@ -26,12 +26,6 @@ use super::{
     context::CardContext,
 };
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Verbosity {
-    Short,
-    Long,
-}
-
 /// `w3`, or `w3?` if its client got an error. Empty for siblings, which have a badge.
 pub(super) fn version(ctx: CardContext<'_>) -> String {
     match ctx.versions() {
@@ -97,37 +91,35 @@ pub(crate) fn status_word(snapshot: &Snapshot, node: NodeId) -> Option<(ColourRo
     }
 }
 
-/// Down, frozen, in conflict, fresh, or stale and by how much.
-pub(super) fn state(paint: &Painter<'_>, ctx: CardContext<'_>, verbosity: Verbosity) -> Vec<Span<'static>> {
-    let (view, is_long) = (ctx.replica(), verbosity == Verbosity::Long);
-    let (role, text) = match (OutageLabel::of_replica(view), ctx.freshness()) {
-        (Some(away), _) if !is_long => (away.role, away.large.into()),
-        (Some(away), freshness) => {
+/// Down, frozen, in conflict, fresh, or stale and by how much. In the long form if that fits into `width`, else in the short one.
+pub(super) fn state(paint: &Painter<'_>, ctx: CardContext<'_>, width: usize) -> Vec<Span<'static>> {
+    let (role, long, short) = match (OutageLabel::of_replica(ctx.replica()), ctx.freshness()) {
+        (Some(OutageLabel { role, large, .. }), freshness) => {
             let behind = match freshness {
                 ReplicaFreshness::Fresh | ReplicaFreshness::Hidden => String::new(),
                 ReplicaFreshness::Stale(stale) => format!(" STALE -{}", stale.versions),
                 ReplicaFreshness::InConflict => " CONFLICT".into(),
             };
-            (away.role, format!("{}{}{behind}", away.large, describe_messages(view).0))
+            (role, format!("{large}{}{behind}", describe_messages(ctx.replica()).0), large.into())
         }
         (None, ReplicaFreshness::Hidden) => return Vec::new(),
         _ if !ctx.owns_key() => return Vec::new(),
-        (None, ReplicaFreshness::Fresh) => (ColourRole::Fresh, "fresh".into()),
-        (None, ReplicaFreshness::InConflict) if is_long => (ColourRole::Diverged, "IN CONFLICT".into()),
-        (None, ReplicaFreshness::InConflict) => (ColourRole::Diverged, "CONFLICT".into()),
-        (None, ReplicaFreshness::Stale(stale)) if is_long => {
-            let behind = ctx.snapshot.view.position.at.since(stale.since);
-            (ColourRole::Stale, format!("STALE -{} {behind}", stale.versions))
+        (None, ReplicaFreshness::Fresh) => (ColourRole::Fresh, "fresh".into(), "fresh".into()),
+        (None, ReplicaFreshness::InConflict) => {
+            (ColourRole::Diverged, "IN CONFLICT".into(), "CONFLICT".into())
         }
-        (None, ReplicaFreshness::Stale(stale)) => (ColourRole::Stale, format!("STALE -{}", stale.versions)),
+        (None, ReplicaFreshness::Stale(stale)) => {
+            let short = format!("STALE -{}", stale.versions);
+            (
+                ColourRole::Stale,
+                format!("{short} {}", ctx.snapshot.view.position.at.since(stale.since)),
+                short,
+            )
+        }
     };
+    // The mark and a blank take two columns.
+    let text = if long.width() + 2 <= width { long } else { short };
     vec![paint.span(format!("{} {text}", paint.glyphs.mark(role)), role)]
-}
-
-/// The long form of the state if it fits, else the short one.
-pub(super) fn fit_state(paint: &Painter<'_>, ctx: CardContext<'_>, width: usize) -> Vec<Span<'static>> {
-    let long = state(paint, ctx, Verbosity::Long);
-    if spans_width(&long) <= width { long } else { state(paint, ctx, Verbosity::Short) }
 }
 
 /// `[ams:3 lon:1]`: the version vector, the number of writes seen from each coordinator.
@@ -183,7 +175,7 @@ pub(crate) fn summary_lines(paint: &Painter<'_>, ctx: CardContext<'_>, width: u1
     let name = paint.span(paint.clip(&ctx.numbered_name(), room.saturating_sub(spans_width(&held))), role);
     [
         [mark, name].into_iter().chain(held).collect(),
-        indented(fit_state(paint, ctx, room)),
+        indented(state(paint, ctx, room)),
         indented(clients_line(paint, ctx, room)),
         indented(traffic(paint, ctx, room).spans),
         indented(vec![paint.span(badges, ColourRole::Advice)]),
@@ -200,7 +192,7 @@ pub(crate) fn summary_line(paint: &Painter<'_>, ctx: CardContext<'_>, width: u16
         spans.extend([partition(paint, ctx), Span::raw(" ")]);
     }
     let mut tail = vec![paint.span(format!("  {}", version(ctx)), ColourRole::Dim), Span::raw("  ")];
-    tail.extend(state(paint, ctx, Verbosity::Long));
+    tail.extend(state(paint, ctx, usize::MAX));
     // Badges take the room that the value leaves.
     let used = spans_width(&spans) + spans_width(&tail) + spans_width(&value_spans(paint, ctx, width));
     let badges = fit_badges(&badges(ctx, CardSize::Cell), width.saturating_sub(used + 2));
