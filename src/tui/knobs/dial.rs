@@ -22,8 +22,9 @@ pub(super) fn leaderless(snapshot: &Snapshot) -> Result<&Protocol, &'static str>
 }
 
 /// A setting that only a preset has: the knob shows it, and does not turn.
+#[expect(clippy::unnecessary_wraps, reason = "a knob that is always there gives a result too")]
 pub(super) fn fixed(setting: Setting) -> KnobResult {
-    let state = KnobState::turning(setting, KnobSteps::default())?;
+    let state = KnobState::turning(setting, None, None);
     Ok(KnobState { meaning: format!("{} (set by the preset)", state.meaning), ..state })
 }
 
@@ -42,18 +43,13 @@ pub(crate) struct KnobState {
     pub(crate) value: String,
     /// One sentence on what the value means now.
     pub(crate) meaning: String,
-    steps: KnobSteps,
-    /// Every other named choice, from left to right; empty if the knob has no names.
-    choices: Vec<Command>,
-}
-
-/// `None`: the end of the scale.
-#[derive(Debug, Clone, Default)]
-pub(super) struct KnobSteps {
-    pub(super) down: Option<Command>,
-    pub(super) up: Option<Command>,
+    /// The commands that set another value: every named choice from left to right, or the next values below and above.
+    pub(crate) alternatives: Vec<Command>,
+    /// `None`: the end of the scale.
+    down: Option<Command>,
+    up: Option<Command>,
     /// From the top back to the bottom.
-    pub(super) wrap: Option<Command>,
+    wrap: Option<Command>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,31 +62,22 @@ pub(crate) enum KnobDirection {
 
 #[expect(clippy::unnecessary_wraps, reason = "a knob that is always there gives a result too")]
 impl KnobState {
-    /// The commands that set another value: every named choice, or the next values below and above.
-    pub(crate) fn alternatives(&self) -> Vec<Command> {
-        if self.choices.is_empty() {
-            self.steps.down.iter().chain(&self.steps.up).cloned().collect()
-        } else {
-            self.choices.clone()
-        }
-    }
-
     pub(crate) fn is_fixed(&self) -> bool {
         self.command_for(KnobDirection::Down).is_none() && self.command_for(KnobDirection::Cycle).is_none()
     }
 
     pub(crate) fn command_for(&self, turn: KnobDirection) -> Option<&Command> {
         match turn {
-            KnobDirection::Down => self.steps.down.as_ref(),
-            KnobDirection::Up => self.steps.up.as_ref(),
-            KnobDirection::Cycle => self.steps.up.as_ref().or(self.steps.wrap.as_ref()),
+            KnobDirection::Down => self.down.as_ref(),
+            KnobDirection::Up => self.up.as_ref(),
+            KnobDirection::Cycle => self.up.as_ref().or(self.wrap.as_ref()),
         }
     }
 
     /// A knob with these commands to turn it.
-    pub(super) fn turning(setting: Setting, steps: KnobSteps) -> KnobResult {
-        let (value, meaning) = (setting.value(), setting_meaning(setting));
-        Ok(Self { value, meaning, steps, choices: Vec::new() })
+    pub(super) fn turning(setting: Setting, down: Option<Command>, up: Option<Command>) -> Self {
+        let alternatives = down.iter().chain(&up).cloned().collect();
+        Self { value: setting.value(), meaning: setting_meaning(setting), alternatives, down, up, wrap: None }
     }
 
     /// A knob with named choices, from left to right.
@@ -101,13 +88,11 @@ impl KnobState {
         set: impl Fn(T) -> Command,
     ) -> KnobResult {
         let at = choices.iter().position(|choice| *choice == now);
-        let steps = KnobSteps {
-            down: at.and_then(|at| at.checked_sub(1)).map(|at| set(choices[at])),
-            up: choices.get(at.map_or(0, |at| at + 1)).map(|choice| set(*choice)),
-            wrap: choices.first().filter(|first| **first != now).map(|first| set(*first)),
-        };
-        let choices = choices.iter().filter(|choice| **choice != now).map(|choice| set(*choice)).collect();
-        Ok(Self { choices, ..Self::turning(setting, steps)? })
+        let down = at.and_then(|at| at.checked_sub(1)).map(|at| set(choices[at]));
+        let up = choices.get(at.map_or(0, |at| at + 1)).map(|choice| set(*choice));
+        let wrap = choices.first().filter(|first| **first != now).map(|first| set(*first));
+        let alternatives = choices.iter().copied().filter(|choice| *choice != now).map(set).collect();
+        Ok(Self { alternatives, wrap, ..Self::turning(setting, down, up) })
     }
 
     /// A knob with an order: it goes to the next step below or above its value.
@@ -117,12 +102,10 @@ impl KnobState {
         now: T,
         set: impl Fn(T) -> Command,
     ) -> KnobResult {
-        let steps = KnobSteps {
-            down: steps.iter().rev().find(|step| **step < now).map(|step| set(*step)),
-            up: steps.iter().find(|step| **step > now).map(|step| set(*step)),
-            wrap: steps.first().filter(|first| **first < now).map(|first| set(*first)),
-        };
-        Self::turning(setting, steps)
+        let down = steps.iter().rev().find(|step| **step < now).map(|step| set(*step));
+        let up = steps.iter().find(|step| **step > now).map(|step| set(*step));
+        let wrap = steps.first().filter(|first| **first < now).map(|first| set(*first));
+        Ok(Self { wrap, ..Self::turning(setting, down, up) })
     }
 }
 

@@ -13,7 +13,7 @@ use crate::{
 
 use super::{
     KnobParser, KnobResult, KnobState,
-    dial::{KnobSteps, leaderless, parse_duration},
+    dial::{leaderless, parse_duration},
 };
 
 const LEVEL_USAGE: &str = "one, two, three, quorum, all, a number of replicas; local_quorum, each_quorum";
@@ -56,10 +56,8 @@ pub(crate) fn parse_level(
 
 /// The levels that can be met, as the keys go through them. Of levels that wait for the same number, only the one that is
 /// set, or else the one with the clearest name.
-fn available_levels(
-    settings: &ClusterSettings,
-    (now, operation): (ConsistencyLevel, OperationKind),
-) -> Vec<ConsistencyLevel> {
+fn available_levels(settings: &ClusterSettings, operation: OperationKind) -> Vec<ConsistencyLevel> {
+    let now = if operation == OperationKind::Read { settings.read_level } else { settings.write_level };
     // Without hints ANY means ONE.
     let hints = settings.protocol.hints().is_some();
     let makes_sense = |level: &ConsistencyLevel| {
@@ -83,7 +81,7 @@ pub(super) fn write_level(snapshot: &Snapshot) -> KnobResult {
     leaderless(snapshot)?;
     let settings = &snapshot.view.settings;
     let now = settings.write_level;
-    let levels = available_levels(settings, (now, OperationKind::Write));
+    let levels = available_levels(settings, OperationKind::Write);
     KnobState::choices(level_setting(now, snapshot), &levels, now, |level| {
         Command::Set(SettingChange::WriteLevel(level))
     })
@@ -98,7 +96,7 @@ pub(super) fn read_level(snapshot: &Snapshot) -> KnobResult {
         leaderless(snapshot)?;
         level_setting(now, snapshot)
     };
-    KnobState::choices(setting, &available_levels(settings, (now, OperationKind::Read)), now, |level| {
+    KnobState::choices(setting, &available_levels(settings, OperationKind::Read), now, |level| {
         Command::Set(SettingChange::ReadLevel(level))
     })
 }
@@ -114,7 +112,7 @@ fn level_setting(level: ConsistencyLevel, snapshot: &Snapshot) -> Setting {
 pub(super) fn copies(snapshot: &Snapshot) -> KnobResult {
     let settings = &snapshot.view.settings;
     if !settings.per_zone.is_empty() {
-        return copies_of_zones(snapshot);
+        return Ok(copies_of_zones(snapshot));
     }
     leaderless(snapshot)?;
     let count = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
@@ -125,7 +123,7 @@ pub(super) fn copies(snapshot: &Snapshot) -> KnobResult {
 }
 
 /// N of each zone: turned, every zone has one copy more, or one less; typed, each has its own.
-fn copies_of_zones(snapshot: &Snapshot) -> KnobResult {
+fn copies_of_zones(snapshot: &Snapshot) -> KnobState {
     let now = &snapshot.view.settings.per_zone;
     let sizes: Vec<u16> = (0..now.len()).map(|zone| zone_size(snapshot, zone)).collect();
     let turned = |by: i32| -> Option<Command> {
@@ -139,8 +137,7 @@ fn copies_of_zones(snapshot: &Snapshot) -> KnobResult {
     };
     let topology = snapshot.scenario.topology();
     let names = topology.zones().iter().map(ToString::to_string);
-    let steps = KnobSteps { down: turned(-1), up: turned(1), wrap: None };
-    KnobState::turning(Setting::CopiesByZone(names.zip(now.iter().copied()).collect()), steps)
+    KnobState::turning(Setting::CopiesByZone(names.zip(now.iter().copied()).collect()), turned(-1), turned(1))
 }
 
 /// The number of replicas in a zone.

@@ -78,7 +78,7 @@ fn a_knob_turns_itself_and_says_what_it_means_at_every_place() {
     for mut stage in stages() {
         stage.keys("K");
         for knob in Knob::ALL {
-            stage.ui.views.knobs.selected = *knob;
+            stage.ui.views.knobs = *knob;
             for turn in [KnobDirection::Up, KnobDirection::Down] {
                 for _ in 0..20 {
                     let Ok(reading) = knob.state(&stage.snapshot()) else { break };
@@ -108,7 +108,7 @@ fn a_knob_that_goes_round_comes_back_to_where_it_was() {
     for mut stage in stages() {
         stage.keys("K");
         for knob in Knob::ALL.iter().filter(|knob| knob.parser().is_none()) {
-            stage.ui.views.knobs.selected = *knob;
+            stage.ui.views.knobs = *knob;
             match knob.state(&stage.snapshot()) {
                 Ok(reading) if !reading.is_fixed() => {}
                 Ok(_) | Err(_) => continue,
@@ -143,12 +143,12 @@ fn what_is_typed_is_what_the_knob_shows() {
         (Knob::Duplication, "3%", "3%"),
     ] {
         let mut stage = Stage::after(5, "K");
-        stage.ui.views.knobs.selected = knob;
+        stage.ui.views.knobs = knob;
         stage.keys(&format!("⏎{typed}⏎"));
         assert_eq!(value(&stage, knob), shows, "{}", stage.status());
     }
     let mut stage = Stage::after(5, "=K");
-    stage.ui.views.knobs.selected = Knob::Latency;
+    stage.ui.views.knobs = Knob::Latency;
     stage.keys("⏎3s⏎");
     assert_eq!(
         stage.snapshot().view.links.delay,
@@ -166,7 +166,7 @@ fn a_knob_refuses_what_makes_no_sense_and_says_why() {
         (Knob::Loss, "120%", "100%"),
     ] {
         let mut stage = Stage::after(5, "K");
-        stage.ui.views.knobs.selected = knob;
+        stage.ui.views.knobs = knob;
         stage.keys(&format!("⏎{typed}⏎"));
         assert!(stage.status().contains(says), "{knob:?} {typed}: {}", stage.status());
     }

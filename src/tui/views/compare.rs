@@ -324,7 +324,7 @@ fn knob_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
             let choice = ListChoice::Compare(CompareWith::Setting(setting.clone()), Some(knob));
             Some(ListEntry::new(choice, knob.name().trim_start(), format!("{value}, not {}", state.value)))
         };
-        state.alternatives().iter().filter_map(entry).collect::<Vec<_>>()
+        state.alternatives.iter().filter_map(entry).collect::<Vec<_>>()
     })
 }
 

@@ -62,7 +62,7 @@ fn title(width: u16, ui: &Ui) -> String {
 /// Draws the table, scrolled to the selected knob.
 fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
     let shown = Knob::all_with_state(snapshot);
-    let selected = shown.iter().position(|(knob, _)| *knob == ui.views.knobs.selected).unwrap_or(0);
+    let selected = shown.iter().position(|(knob, _)| *knob == ui.views.knobs).unwrap_or(0);
     let detail_height = if area.height > 6 { 3 } else { 0 };
     let height = area.height - detail_height;
     let first = (selected + 2).min(shown.len()).saturating_sub(usize::from(height));
@@ -120,7 +120,7 @@ fn value(paint: &Painter<'_>, state: &KnobState) -> [Span<'static>; 4] {
 
 impl Ui {
     pub(crate) fn toggle_knobs(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let selected = &mut self.views.knobs.selected;
+        let selected = &mut self.views.knobs;
         if selected.state(snapshot).is_err() {
             *selected = Knob::all_with_state(snapshot).first().map_or(*selected, |(first, _)| *first);
         }
@@ -129,7 +129,7 @@ impl Ui {
     }
 
     fn select_knob(&mut self, by: isize, snapshot: &Snapshot) -> Vec<Effect> {
-        let (shown, selected) = (Knob::all_with_state(snapshot), &mut self.views.knobs.selected);
+        let (shown, selected) = (Knob::all_with_state(snapshot), &mut self.views.knobs);
         let at = shown.iter().position(|(knob, _)| knob == selected).unwrap_or(0);
         *selected = shown.get(at.saturating_add_signed(by)).map_or(*selected, |(knob, _)| *knob);
         Vec::new()
@@ -137,7 +137,7 @@ impl Ui {
 
     /// Opens a prompt for the selected knob's value. A knob with few values turns to the next one instead.
     pub(crate) fn edit_knob(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let knob = self.views.knobs.selected;
+        let knob = self.views.knobs;
         if knob.state(snapshot).is_ok() && knob.parser().is_some() {
             self.open_prompt(PromptKind::Knob(knob), String::new())
         } else {
@@ -146,8 +146,8 @@ impl Ui {
     }
 
     fn turn(&mut self, turn: KnobDirection, snapshot: &Snapshot) -> Vec<Effect> {
-        let name = self.views.knobs.selected.name().trim_start();
-        let why = match self.views.knobs.selected.state(snapshot) {
+        let name = self.views.knobs.name().trim_start();
+        let why = match self.views.knobs.state(snapshot) {
             Err(why) => format!("{name}: {why}"),
             Ok(state) => match state.command_for(turn) {
                 Some(command) => return request_from_key(Action::Knobs, vec![command.clone()]),

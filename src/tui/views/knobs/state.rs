@@ -2,7 +2,5 @@
 
 use crate::tui::knobs::Knob;
 
-#[derive(Debug, Default)]
-pub(crate) struct KnobsViewState {
-    pub(crate) selected: Knob,
-}
+/// The selected knob.
+pub(crate) type KnobsViewState = Knob;
