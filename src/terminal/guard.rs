@@ -15,7 +15,7 @@ pub use crate::system::{MouseCapture, TerminationSignal};
 use crate::system::{SignalEvent, plain_output_reason, watch_signals};
 
 pub(crate) use ownership::write;
-pub use ownership::{EnterError, SuspendError, TerminalGone, restore, set_mouse, suspend};
+pub use ownership::{EnterError, TerminalGone, restore, set_mouse, suspend};
 
 /// Holds the terminal. Dropping it gives the terminal back.
 #[derive(Debug)]

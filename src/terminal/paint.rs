@@ -80,9 +80,7 @@ impl Painter<'_> {
         if line.width() > usize::from(area.width) {
             let last = area.right() - 1;
             self.erase_wide_char_before(last, y);
-            if let Some(cell) = self.buffer.cell_mut((last, y)) {
-                cell.set_symbol(self.glyphs.ellipsis);
-            }
+            self.cell(Position::new(last, y), self.glyphs.ellipsis, Style::new());
         }
     }
 
@@ -92,13 +90,7 @@ impl Painter<'_> {
     }
 
     /// Draws text from row `row` on, over as many rows as it takes, behind `indent` blanks.
-    pub(crate) fn paragraph(
-        &mut self,
-        (area, row): (Rect, u16),
-        indent: usize,
-        text: &str,
-        role: ColourRole,
-    ) {
+    pub(crate) fn paragraph(&mut self, area: Rect, row: u16, indent: usize, text: &str, role: ColourRole) {
         let width = area.width.saturating_sub(cells(indent + 1));
         for (row, text) in (row..area.height).zip(wrap(text, width)) {
             self.text(area, row, format!("{:indent$}{text}", ""), role);
@@ -189,11 +181,7 @@ impl Painter<'_> {
         let area = area.intersection(self.buffer.area);
         for y in area.top()..area.bottom() {
             self.erase_wide_char_before(area.left(), y);
-            for x in area.left()..area.right() {
-                if let Some(cell) = self.buffer.cell_mut((x, y)) {
-                    cell.reset();
-                }
-            }
+            (area.left()..area.right()).for_each(|x| self.buffer[(x, y)].reset());
         }
     }
 

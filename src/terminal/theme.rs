@@ -6,11 +6,11 @@ mod glyphs;
 mod roles;
 mod shapes;
 
+pub(crate) use colour::{ColourByDepth, Rgb, ansi_index, compact_value};
 pub use colour::{ColourDepth, Hue, ValueShape, ValueStyle, value_style};
-pub(crate) use colour::{Rgb, ansi_index, compact_value};
 pub use glyphs::{ASCII, GlyphChoice, Glyphs, UNICODE};
+pub(crate) use roles::visible_modifier;
 pub use roles::{ColourRole, Theme, ThemeKind};
-pub(crate) use roles::{QrCodeColour, visible_modifier};
 pub(crate) use shapes::ShapeAssignment;
 
 #[cfg(test)]

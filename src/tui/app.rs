@@ -250,7 +250,7 @@ impl App {
                 self.ui.status.show(format!("copied {what}, if the {owner} allows it"));
             }
             Effect::Mouse(mouse) => guard::set_mouse(mouse).map_err(|error| error.to_string())?,
-            Effect::Suspend => guard::suspend().map_err(|error| error.to_string())?,
+            Effect::Suspend => guard::suspend()?,
             Effect::Repaint => self.screen.repaint(),
             // `Ui::on_action` and `run` have done these.
             Effect::Action(_) | Effect::Quit => {}

@@ -43,7 +43,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &
         Ok(known) => known,
         Err(why) => {
             let text = format!("there is no fog here: {why}");
-            return paint.paragraph((rest.0, 1), 1, &text, ColourRole::Text);
+            return paint.paragraph(rest.0, 1, 1, &text, ColourRole::Text);
         }
     };
     let fog = Fog { observer, known: &known, is_complete, ui, snapshot };

@@ -4,7 +4,7 @@ use qrcode::{Color, EcLevel, QrCode};
 
 use crate::terminal::{
     paint::{Painter, Position, Rect},
-    theme::QrCodeColour,
+    theme::ColourByDepth,
 };
 
 /// Modules around the code: the standard wants four, and readers are content with two where that makes all of it larger.
@@ -62,8 +62,8 @@ impl QrCodeWidget {
                 usize::from(module).checked_sub(usize::from(self.quiet)).filter(|it| *it < width)
             };
             match (place(x / columns), place(half / halves)) {
-                (Some(x), Some(y)) if self.code[(x, y)] == Color::Dark => QrCodeColour::Black,
-                _ => QrCodeColour::White,
+                (Some(x), Some(y)) if self.code[(x, y)] == Color::Dark => ColourByDepth::BLACK,
+                _ => ColourByDepth::WHITE,
             }
         };
         for y in 0..self.area.height {

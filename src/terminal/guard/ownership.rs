@@ -54,16 +54,6 @@ pub enum EnterError {
     Refused(#[from] io::Error),
 }
 
-#[derive(Debug, Error)]
-pub enum SuspendError {
-    /// Our process group is the session leader's: no shell could continue it once it is stopped.
-    #[error("no shell to return to: laggard was started without job control")]
-    NoShell,
-    /// The signal could not be sent.
-    #[error("could not suspend: {0}")]
-    Refused(#[from] io::Error),
-}
-
 /// The terminal went away, or the shell has it again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 #[error("the terminal is gone")]
@@ -87,11 +77,12 @@ pub fn set_mouse(mouse: MouseCapture) -> Result<(), TerminalGone> {
 /// Stops the whole job, as Ctrl-Z does in other programs, so that a pipeline or `cargo run` around us stops too. Returns at
 /// once: the thread that watches signals restores the terminal and stops the process. After `fg` the input reports
 /// [`Resumed`](crate::terminal::input::InputEvent::Resumed).
-pub fn suspend() -> Result<(), SuspendError> {
+pub fn suspend() -> Result<(), String> {
+    // Our process group is the session leader's: no shell could continue it once it is stopped.
     if !can_suspend() {
-        return Err(SuspendError::NoShell);
+        return Err("no shell to return to: laggard was started without job control".into());
     }
-    Ok(system::suspend()?)
+    system::suspend().map_err(|error| format!("could not suspend: {error}"))
 }
 
 /// Sends bytes if the terminal is ours. Drops them while the shell has it for a while, because the resumed program repaints

@@ -67,15 +67,15 @@ pub(super) enum BackgroundKind {
 
 /// One colour for every depth.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct ColourByDepth {
+pub(crate) struct ColourByDepth {
     pub(super) full: Rgb,
     pub(super) indexed: u8,
     pub(super) sixteen: Color,
 }
 
 impl ColourByDepth {
-    pub(super) const BLACK: Self = Self { full: Rgb::BLACK, indexed: 16, sixteen: Color::Black };
-    pub(super) const WHITE: Self = Self { full: Rgb::WHITE, indexed: 231, sixteen: Color::White };
+    pub(crate) const BLACK: Self = Self { full: Rgb::BLACK, indexed: 16, sixteen: Color::Black };
+    pub(crate) const WHITE: Self = Self { full: Rgb::WHITE, indexed: 231, sixteen: Color::White };
 
     pub(super) fn at(self, depth: ColourDepth) -> Option<Color> {
         match depth {

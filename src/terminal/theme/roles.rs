@@ -104,13 +104,6 @@ pub(crate) fn visible_modifier(modifier: Modifier) -> Modifier {
     if modifier.contains(Modifier::BOLD) { modifier - Modifier::DIM } else { modifier }
 }
 
-/// The two colours of a QR code.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum QrCodeColour {
-    Black,
-    White,
-}
-
 /// A theme at a depth of colour.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Theme {
@@ -147,22 +140,12 @@ impl Theme {
 
     /// A cell of two pixels, which are black and white in every theme so that cameras can read them. Without colours it uses
     /// the terminal's foreground and background.
-    pub(crate) fn half_block(self, upper: QrCodeColour, lower: QrCodeColour) -> (&'static str, Style) {
-        let (ink, paper) = if self.kind == ThemeKind::Light {
-            (QrCodeColour::Black, QrCodeColour::White)
-        } else {
-            (QrCodeColour::White, QrCodeColour::Black)
-        };
+    pub(crate) fn half_block(self, upper: ColourByDepth, lower: ColourByDepth) -> (&'static str, Style) {
+        let (black, white) = (ColourByDepth::BLACK, ColourByDepth::WHITE);
+        let (ink, paper) = if self.kind == ThemeKind::Light { (black, white) } else { (white, black) };
         let (symbol, is_reversed) =
             if upper == lower { (" ", upper == ink) } else { ("▀", upper == paper) };
-        let colour = |print| match print {
-            QrCodeColour::Black => ColourByDepth::BLACK.at(self.depth),
-            QrCodeColour::White => ColourByDepth::WHITE.at(self.depth),
-        };
-        let style = match (colour(ink), colour(paper)) {
-            (Some(ink), Some(paper)) if self.kind != ThemeKind::Mono => Style::new().fg(ink).bg(paper),
-            _ => Style::new(),
-        };
+        let style = Style { fg: self.colour(ink), bg: self.colour(paper), ..Style::new() };
         (symbol, if is_reversed { style.add_modifier(Modifier::REVERSED) } else { style })
     }
 
@@ -174,20 +157,19 @@ impl Theme {
         }
     }
 
-    fn apply_colour(self, ink: ColourByDepth, modifier: Modifier) -> Style {
-        let colour = if self.kind == ThemeKind::Mono { None } else { ink.at(self.depth) };
-        match (colour, self.background()) {
-            (None, _) => Style::new(),
-            (Some(colour), BackgroundKind::Dark | BackgroundKind::Light) => Style::new().fg(colour),
-            // The terminal reverses the two: black on the bright colour again.
-            (Some(colour), BackgroundKind::Block) if modifier.contains(Modifier::REVERSED) => {
-                Style::new().fg(colour).bg(self.black())
-            }
-            (Some(colour), BackgroundKind::Block) => Style::new().fg(self.black()).bg(colour),
-        }
+    /// `None` where there are no colours.
+    fn colour(self, colour: ColourByDepth) -> Option<Color> {
+        colour.at(self.depth).filter(|_| self.kind != ThemeKind::Mono)
     }
 
-    fn black(self) -> Color {
-        ColourByDepth::BLACK.at(self.depth).unwrap_or_default()
+    fn apply_colour(self, ink: ColourByDepth, modifier: Modifier) -> Style {
+        let (ink, black) = (self.colour(ink), self.colour(ColourByDepth::BLACK));
+        let (fg, bg) = match self.background() {
+            BackgroundKind::Dark | BackgroundKind::Light => (ink, None),
+            // The terminal reverses the two: black on the bright colour again.
+            BackgroundKind::Block if modifier.contains(Modifier::REVERSED) => (ink, black),
+            BackgroundKind::Block => (black, ink),
+        };
+        Style { fg, bg, ..Style::new() }
     }
 }

@@ -81,7 +81,7 @@ fn draw_list(paint: &mut Painter<'_>, area: Rect, list: &FilterList, title: &str
     rows.take_top(1);
     if is_cut && rows.0.height > 6 {
         let selected = shown.get(list.selected).map_or("", |entry| &*entry.text);
-        paint.paragraph((rows.take_bottom(detail_rows), 0), 1, selected, ColourRole::Advice);
+        paint.paragraph(rows.take_bottom(detail_rows), 0, 1, selected, ColourRole::Advice);
     }
     let body = rows.0;
     // The row below the selected one shows that there is more.

@@ -56,7 +56,7 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
         let nothing = "nothing stands beside this run: V chooses a setting to compare it with from the beginning, or an \
                        abandoned future (step back and give another command: the old future is kept)";
         let text = snapshot.replay_status.as_deref().unwrap_or(nothing);
-        return paint.paragraph((area, 1), 1, text, ColourRole::Text);
+        return paint.paragraph(area, 1, 1, text, ColourRole::Text);
     };
     let mut rows = RemainingArea(area);
     let statistics = statistics_lines(paint, area.width, [snapshot, &comparison.other]);

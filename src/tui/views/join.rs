@@ -96,7 +96,7 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
                 "Nobody can join yet. Begin like this, and phones find a QR code here: laggard --serve=lan {preset}"
             )
         };
-        return paint.paragraph((area, 0), 1, &text, ColourRole::Text);
+        return paint.paragraph(area, 0, 1, &text, ColourRole::Text);
     };
     let mut beside = RemainingArea(area);
     if let Some(code) = fit_qr_code(paint, area, MIN_TEXT_WIDTH, &served.join_url(ui.views.join.address)) {
@@ -107,7 +107,7 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
     draw_address(paint, &mut beside, &served, ui);
     let keys = keys_text(ui, &served);
     let footer = cells(wrap(&keys, beside.0.width).len());
-    paint.paragraph((beside.take_bottom(footer), 0), 0, &keys, ColourRole::Dim);
+    paint.paragraph(beside.take_bottom(footer), 0, 0, &keys, ColourRole::Dim);
     draw_participants(paint, &mut beside, ui, snapshot);
 }
 

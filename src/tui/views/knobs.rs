@@ -80,7 +80,7 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
         Ok(state) => (&*state.meaning, ColourRole::Advice),
         Err(why) => (*why, ColourRole::Dim),
     };
-    paint.paragraph((below, 1), 3, meaning, role);
+    paint.paragraph(below, 1, 3, meaning, role);
 }
 
 fn knob_line(

@@ -50,7 +50,7 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
     if columns.is_empty() {
         let key = snapshot.key_name(snapshot.focus);
         let text = format!("No write of {key} yet. Here: how many writes each replica has seen.");
-        return paint.paragraph((area, 0), 1, &text, ColourRole::Dim);
+        return paint.paragraph(area, 0, 1, &text, ColourRole::Dim);
     }
     let legend = legend(paint, snapshot);
     let mut rest = RemainingArea(area);
