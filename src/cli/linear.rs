@@ -3,11 +3,7 @@
 
 use std::ops::ControlFlow;
 
-use crate::{
-    base::Seed,
-    system::for_each_line,
-    tui::linear::{Repl, ReplControl},
-};
+use crate::{base::Seed, system::for_each_line, tui::linear::Repl};
 
 use super::{
     args::ScreenArgs,
@@ -30,10 +26,7 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
         print(&format!("{warning}\n"));
     }
     print(&linear.greeting());
-    answer_lines(move |line| {
-        let next = linear.execute(line, &mut |sentence| print(&format!("{sentence}\n")));
-        if next == ReplControl::Quit { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-    })
+    answer_lines(move |line| linear.execute(line, &mut |sentence| print(&format!("{sentence}\n"))))
 }
 
 /// Hands each line of standard input to `answer`. All that was printed is shown before the next line is read.

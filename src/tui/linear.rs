@@ -14,6 +14,8 @@ mod ask;
 mod state;
 mod words;
 
+use std::ops::ControlFlow;
+
 use crate::{
     base::NodeId,
     check::pluralize,
@@ -29,12 +31,6 @@ pub use state::Repl;
 pub(super) use state::print_status;
 use state::{LineOutput, to_plain_text};
 use words::ReplCommand;
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ReplControl {
-    Continue,
-    Quit,
-}
 
 /// In bytes.
 const MAX_LINE_LENGTH: usize = 4_096;
@@ -63,20 +59,20 @@ impl Repl {
         lines.iter().map(|line| to_plain_text(line) + "\n").collect()
     }
 
-    /// Executes a line. `say` gets the answer, one sentence a line.
-    pub fn execute(&mut self, line: &str, say: LineOutput<'_>) -> ReplControl {
+    /// Executes a line. `say` gets the answer, one sentence a line. Breaks if the user quits.
+    pub fn execute(&mut self, line: &str, say: LineOutput<'_>) -> ControlFlow<()> {
         let say = &mut |text: &str| text.lines().for_each(|line| say(&to_plain_text(line)));
         let line = line.trim();
         if line.is_empty() || line.starts_with('#') {
-            return ReplControl::Continue;
+            return ControlFlow::Continue(());
         }
         if line.len() > MAX_LINE_LENGTH {
             say("that line is too long: help tells what can be said");
-            return ReplControl::Continue;
+            return ControlFlow::Continue(());
         }
         let snapshot = self.snapshot();
         match ReplCommand::parse(line, self.ui.layer(), &snapshot) {
-            ReplCommand::Quit | ReplCommand::Act(Action::Quit, _) => return ReplControl::Quit,
+            ReplCommand::Quit | ReplCommand::Act(Action::Quit, _) => return ControlFlow::Break(()),
             ReplCommand::Status => {
                 print_status(&snapshot, &self.ui, say);
                 self.print_lane(say);
@@ -107,7 +103,7 @@ impl Repl {
         {
             say(&now);
         }
-        ReplControl::Continue
+        ControlFlow::Continue(())
     }
 
     /// The choice comes after everything that the script has selected so far.

@@ -1,12 +1,12 @@
 //! Lines in, sentences out: the same each time, none of it more than plain text.
 
-use std::sync::Arc;
+use std::{ops::ControlFlow, sync::Arc};
 
 use crate::{
     base::Seed,
     scenario::Scenario,
     tui::{
-        linear::{Repl, ReplControl},
+        linear::Repl,
         registry::{KeyChord, KeymapLayer, TABLE},
         tests::{pictures::lesson, stage::favourite_colour},
     },
@@ -18,14 +18,14 @@ fn transcript(scenario: Scenario, lines: &str) -> String {
     let mut text = linear.greeting();
     for line in lines.lines() {
         text.extend(["> ", line, "\n"]);
-        if answered(&mut linear, line, &mut text) == ReplControl::Quit {
+        if answered(&mut linear, line, &mut text).is_break() {
             break;
         }
     }
     text
 }
 
-fn answered(linear: &mut Repl, line: &str, text: &mut String) -> ReplControl {
+fn answered(linear: &mut Repl, line: &str, text: &mut String) -> ControlFlow<()> {
     linear.execute(line, &mut |sentence| {
         text.push_str(sentence);
         text.push('\n');
@@ -114,7 +114,10 @@ fn nothing_that_is_typed_panics_hangs_or_answers_with_more_than_plain_lines() {
     for name in names.chain(own) {
         for word in words {
             let mut text = String::new();
-            assert_eq!(answered(&mut linear, &format!("{name} {word}"), &mut text), ReplControl::Continue);
+            assert_eq!(
+                answered(&mut linear, &format!("{name} {word}"), &mut text),
+                ControlFlow::Continue(())
+            );
             let plain = |c: char| c == '\n' || !c.is_control();
             assert!(text.chars().all(plain), "{name} {word:?}: {text:?}");
         }
