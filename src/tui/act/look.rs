@@ -1,5 +1,7 @@
 //! What the screen shows: views, side panel, layout, fog, theme, help.
 
+use std::mem;
+
 use crate::{
     lab::Snapshot,
     sentences::Refusal,
@@ -8,7 +10,7 @@ use crate::{
         picture::visible_text,
         registry::{self, Action},
         ui::{
-            ActionResult, ClusterLayout, Effect, FogMode, ListEntry, ListKind, Overlay, Prompt, PromptKind,
+            ActionResult, ClusterLayout, Effect, FogMode, ListEntry, ListKind, Overlay, PromptKind,
             SidePanel, Toggle, Ui, View, action_entries, glossary_entries, verdict_entries,
         },
     },
@@ -69,7 +71,7 @@ impl Ui {
 
     /// Closes what lies on top.
     pub(super) fn close(&mut self) -> Vec<Effect> {
-        match self.overlay {
+        match mem::take(&mut self.overlay) {
             Overlay::None if self.side_panel != SidePanel::Closed => self.side_panel = SidePanel::Closed,
             Overlay::None if self.scroll > 0 => self.scroll = 0,
             Overlay::None => {
@@ -77,16 +79,12 @@ impl Ui {
                 return self.back_to_question();
             }
             Overlay::Choice(ListKind::Help, _) => return self.back_to_question(),
-            Overlay::Question => {
-                // Phones go on voting.
-                self.status.show("the question waits: Esc shows it again, n goes on");
-                self.overlay = Overlay::None;
+            // Phones go on voting.
+            Overlay::Question => self.status.show("the question waits: Esc shows it again, n goes on"),
+            Overlay::Prompt(it) if it.kind == PromptKind::Filter => {
+                self.views.operations.table.set_filter("")
             }
-            Overlay::Prompt(Prompt { kind: PromptKind::Filter, .. }) => {
-                self.views.operations.table.set_filter("");
-                self.overlay = Overlay::None;
-            }
-            Overlay::Choice(..) | Overlay::Prompt(_) => self.overlay = Overlay::None,
+            Overlay::Choice(..) | Overlay::Prompt(_) => {}
         }
         Vec::new()
     }

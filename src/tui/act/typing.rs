@@ -11,8 +11,8 @@ use crate::{
     tui::{
         registry::Action,
         ui::{
-            ActionResult, ClusterLayout, Effect, FilterList, ListChoice, ListKind, Overlay, PromptKind,
-            Toggle, Ui, request_from_key, stop_request,
+            ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, PromptKind, Toggle, Ui,
+            request_from_key, stop_request,
         },
     },
 };
@@ -88,30 +88,15 @@ impl Ui {
                 return Ok(self.select_replica(usize::from(number) - 1));
             }
             Action::Pick(number) => return Err(Refusal::NoSuchReplica { count, number: number.into() }),
-            _ => return Ok(self.select_neighbour(action, snapshot)),
+            arrow => {
+                let next =
+                    self.frame.neighbour(self.selection.replica.index(), count, arrow, self.options.layout);
+                return Ok(self.select_replica(next));
+            }
         };
         self.explanation.restart();
         self.selection.choose_key(KeyId::at((snapshot.focus.index() + step) % keys), snapshot);
         Ok(Vec::new())
-    }
-
-    fn select_neighbour(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
-        let (count, index) = (snapshot.view.replicas.len(), self.selection.replica.index());
-        let columns = self.frame.columns.max(1);
-        let layout = self.options.layout;
-        if layout != ClusterLayout::Grid
-            && let Some(next) = self.frame.neighbour((index, count), action, layout)
-        {
-            return self.select_replica(next);
-        }
-        let next = match action {
-            Action::Left => index.saturating_sub(1),
-            Action::Right => index + 1,
-            Action::Up => index.checked_sub(columns).unwrap_or(index),
-            _ if index + columns < count => index + columns,
-            _ => index,
-        };
-        self.select_replica(next.min(count.saturating_sub(1)))
     }
 
     /// Closes the prompt or list and does what it was for. After a refusal it is open again.

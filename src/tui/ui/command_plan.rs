@@ -180,7 +180,7 @@ fn knob_command(knob: Knob, direction: KnobDirection, snapshot: &Snapshot) -> Op
 pub(crate) fn next_write(snapshot: &Snapshot) -> KeyOperation {
     let value = || next_value(snapshot, snapshot.focus);
     match snapshot.view.settings.kind(snapshot.focus) {
-        ValueKind::Value | ValueKind::Register(_) => write(value()),
+        ValueKind::Value | ValueKind::Register(_) => KeyOperation::write(value()),
         ValueKind::GrowCounter | ValueKind::Counter => KeyOperation::Update(CrdtUpdate::Increment(1)),
         ValueKind::Set => KeyOperation::Update(CrdtUpdate::Add(value())),
     }
@@ -189,7 +189,7 @@ pub(crate) fn next_write(snapshot: &Snapshot) -> KeyOperation {
 /// What `D` does to the focused key: deletes it, counts down, or removes the last element that `node` holds.
 pub(crate) fn next_removal(snapshot: &Snapshot, node: NodeId) -> Result<KeyOperation, Refusal> {
     let update = match snapshot.view.settings.kind(snapshot.focus) {
-        ValueKind::Value | ValueKind::Register(_) => return Ok(write(Value::Tombstone)),
+        ValueKind::Value | ValueKind::Register(_) => return Ok(KeyOperation::write(Value::Tombstone)),
         ValueKind::GrowCounter => return Err(Refusal::GrowOnlyCounter),
         ValueKind::Counter => CrdtUpdate::Decrement(1),
         ValueKind::Set => {
@@ -199,8 +199,4 @@ pub(crate) fn next_removal(snapshot: &Snapshot, node: NodeId) -> Result<KeyOpera
         }
     };
     Ok(KeyOperation::Update(update))
-}
-
-fn write(value: Value) -> KeyOperation {
-    KeyOperation::write(value)
 }

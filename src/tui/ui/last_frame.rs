@@ -38,22 +38,25 @@ impl LastFrame {
         self.views.iter().find(|(area, _)| area.contains(at)).map(|(_, view)| *view)
     }
 
-    /// The replica, of `count`, that an arrow key leads to from replica `from`: the one with the nearest card in that
-    /// direction. Where there is none, Left and Right go through the replicas in their order.
-    pub(crate) fn neighbour(
-        &self,
-        (from, count): (usize, usize),
-        arrow: Action,
-        layout: ClusterLayout,
-    ) -> Option<usize> {
-        let in_order = match arrow {
-            Action::Left => Some((from + count.saturating_sub(1)) % count.max(1)),
-            Action::Right => Some((from + 1) % count.max(1)),
-            _ => None,
+    /// The replica, of `count`, that an arrow key leads to from replica `from`. On a ring and among zones it is the one with the
+    /// nearest card in that direction; where there is none, Left and Right go round the replicas in their order.
+    pub(crate) fn neighbour(&self, from: usize, count: usize, arrow: Action, layout: ClusterLayout) -> usize {
+        let columns = self.columns.max(1);
+        let (in_grid, in_order) = match arrow {
+            Action::Left => (from.saturating_sub(1), Some((from + count.saturating_sub(1)) % count.max(1))),
+            Action::Right => (from + 1, Some((from + 1) % count.max(1))),
+            Action::Up => (from.checked_sub(columns).unwrap_or(from), None),
+            _ => (if from + columns < count { from + columns } else { from }, None),
         };
-        if layout == ClusterLayout::Ring && in_order.is_some() {
-            return in_order;
-        }
+        let next = match layout {
+            ClusterLayout::Ring => in_order.or_else(|| self.nearest_card(from, arrow)),
+            ClusterLayout::Zones if from < self.cards.len() => self.nearest_card(from, arrow).or(in_order),
+            ClusterLayout::Zones | ClusterLayout::Grid => None,
+        };
+        next.unwrap_or(in_grid.min(count.saturating_sub(1)))
+    }
+
+    fn nearest_card(&self, from: usize, arrow: Action) -> Option<usize> {
         // Rows are twice as high as columns are wide.
         let middle = |card: &Rect| {
             let [x, y, width, height] = [card.x, card.y, card.width, card.height].map(i32::from);
@@ -71,7 +74,6 @@ impl LastFrame {
             };
             (ahead > 0).then_some((ahead + 2 * aside.abs(), index))
         };
-        let nearest = self.cards.iter().enumerate().filter_map(distance).min();
-        nearest.map(|(_, index)| index).or(in_order)
+        self.cards.iter().enumerate().filter_map(distance).min().map(|(_, index)| index)
     }
 }

@@ -1,7 +1,7 @@
 //! A question to the class: its votes, and afterwards the answer beside them. The class may vote a second time after it has
 //! talked about the question.
 
-use std::{mem, sync::Arc};
+use std::{array, mem, sync::Arc};
 
 use serde::{Deserialize, Serialize};
 
@@ -81,11 +81,7 @@ impl QuestionPanel {
 
     /// By hand and by phone.
     pub(crate) fn votes(&self, class: &ClassState) -> Votes {
-        let mut votes = self.hands;
-        for (choice, votes) in votes.iter_mut().enumerate() {
-            *votes += class.votes(choice);
-        }
-        votes
+        array::from_fn(|choice| self.hands[choice] + class.votes(choice))
     }
 
     /// Marks an answer, or counts hands for the marked one.
