@@ -123,21 +123,15 @@ fn file_stem(title: &str) -> String {
 /// Writes a new file `stem.ending`, or `stem-2.ending` and so on. After an error no part of the file stays.
 fn write_new(stem: &str, ending: &str, bytes: &[u8]) -> Result<(String, File), String> {
     for number in 1..1_000_u32 {
-        let name = match number {
-            1 => format!("{stem}.{ending}"),
-            number => format!("{stem}-{number}.{ending}"),
+        let name = if number == 1 { format!("{stem}.{ending}") } else { format!("{stem}-{number}.{ending}") };
+        let fill = |mut file: File| {
+            file.write_all(bytes).map(|()| file).inspect_err(|_| drop(fs::remove_file(&name)))
         };
-        let written = match File::create_new(&name) {
-            Ok(mut file) => file.write_all(bytes).map(|()| file).inspect_err(|_| {
-                let _ = fs::remove_file(&name);
-            }),
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => continue,
-            Err(error) => Err(error),
-        };
-        return match written {
-            Ok(file) => Ok((name, file)),
-            Err(error) => Err(format!("not saved: {} ({name})", describe_io_error(&error))),
-        };
+        match File::create_new(&name).and_then(fill) {
+            Ok(file) => return Ok((name, file)),
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+            Err(error) => return Err(format!("not saved: {} ({name})", describe_io_error(&error))),
+        }
     }
     Err(format!("there are too many files named {stem} here already"))
 }

@@ -91,17 +91,15 @@ impl<'a> SqlStatus<'a> {
         let Some(lag) = self.view.monitored_lag.filter(|_| is_postgres || self.is_running()) else {
             return Vec::new();
         };
-        let (names, figure) = match lag {
+        let figure = match lag {
             MonitoredLag::Unknown if is_postgres => {
                 return ["not in pg_stat_replication", "replay_lag ?", "lag ?"].map(String::from).into();
             }
-            MonitoredLag::Of(lag) if is_postgres => (["replay_lag", "lag"], rounded(lag)),
-            MonitoredLag::Idle if is_postgres => (["replay_lag", "lag"], "NULL".to_owned()),
-            MonitoredLag::Of(lag) => (["Seconds_Behind_Master:", "SBM"], whole_seconds(lag).to_string()),
-            MonitoredLag::Idle | MonitoredLag::Unknown => {
-                (["Seconds_Behind_Master:", "SBM"], "NULL".to_owned())
-            }
+            MonitoredLag::Of(lag) if is_postgres => rounded(lag),
+            MonitoredLag::Of(lag) => whole_seconds(lag).to_string(),
+            MonitoredLag::Idle | MonitoredLag::Unknown => "NULL".to_owned(),
         };
+        let names = if is_postgres { ["replay_lag", "lag"] } else { ["Seconds_Behind_Master:", "SBM"] };
         names.map(|name| format!("{name} {figure}")).into()
     }
 

@@ -6,7 +6,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::{
     check::Tally,
     lab::{EventCategory, EventLine, Snapshot, TimePrecision},
-    terminal::paint::{ColourRole, Line, Painter, Rect, Span, cells, wrap_words},
+    terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, Span, cells, wrap_words},
     tui::{
         outage_label,
         registry::{self, Action},
@@ -111,16 +111,16 @@ pub(crate) fn events_title(title: &str, ui: &Ui) -> String {
 }
 
 pub(crate) fn draw_events(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
-    let (mut row, precision) = (0, snapshot.time_precision());
+    let (mut rows, precision) = (RemainingArea(area), snapshot.time_precision());
     // These could answer the question to the class.
     let is_shown = |event: &&EventLine| {
         !snapshot.has_question() || !matches!(event.category, EventCategory::Dropped | EventCategory::Anomaly)
     };
     for event in snapshot.events.iter().filter(is_shown).skip(ui.scroll) {
-        if row >= area.height {
+        if rows.0.height == 0 {
             break;
         }
-        row += draw_event(paint, area, row, (event, precision));
+        rows.take_top(draw_event(paint, rows.0, event, precision));
     }
     if snapshot.events.is_empty() {
         paint.text(area, 0, " nothing has happened yet", ColourRole::Dim);
@@ -129,13 +129,8 @@ pub(crate) fn draw_events(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot
 
 const MAX_EVENT_ROWS: usize = 2;
 
-/// Draws an event from `row` on. Returns the number of rows that it took.
-fn draw_event(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    row: u16,
-    (event, precision): (&EventLine, TimePrecision),
-) -> u16 {
+/// Draws an event at the top of `area`. Returns the number of rows that it took.
+fn draw_event(paint: &mut Painter<'_>, area: Rect, event: &EventLine, precision: TimePrecision) -> u16 {
     use EventCategory::{
         Acknowledged, Anomaly, Died, Dropped, Effort, Failed, HeldBack, Hinted, Knob, StaleRead, Stored,
     };
@@ -143,7 +138,7 @@ fn draw_event(
         let cause = paint.span(format!("[{cause}]"), ColourRole::HintKey);
         Line::from(vec![Span::raw(" "), cause, Span::raw(" ")])
     });
-    let room = paint.line_right(area, row, &cause);
+    let room = paint.line_right(area, 0, &cause);
     let (glyph, role) = event_glyph(paint, event.category, event.value.as_deref());
     let style = match &event.value {
         Some(value) if role == ColourRole::Text => paint.theme.value(value),
@@ -159,13 +154,13 @@ fn draw_event(
         paint.span(format!("{:>8} ", precision.format(event.at.at)), ColourRole::Dim),
         Span::styled(format!("{glyph} "), style),
     ]);
-    paint.line(Rect { width: room, ..area }, row, &lead);
+    paint.line(Rect { width: room, ..area }, 0, &lead);
     let indent = cells(lead.width());
-    let rows = usize::from(area.height - row).min(MAX_EVENT_ROWS);
+    let rows = usize::from(area.height).min(MAX_EVENT_ROWS);
     let columns = (room.saturating_sub(indent), area.width.saturating_sub(indent + 1));
     let lines = wrap_words(&event.text, columns, rows, paint.glyphs.ellipsis);
     let taken = cells(lines.len()).max(1);
-    for (row, (text, width)) in (row..).zip(lines.into_iter().zip([room, area.width])) {
+    for (row, (text, width)) in (0..).zip(lines.into_iter().zip([room, area.width])) {
         let indent = indent.min(width);
         paint.text(Rect { x: area.x + indent, width: width - indent, ..area }, row, text, text_role);
     }

@@ -55,6 +55,50 @@ impl QuestionPanel {
     fn rows(&self) -> u16 {
         cells(1 + self.text.len() + self.question.choices.len() + self.below.len())
     }
+
+    /// `▸[b] ▲ green        ▮▮▮▮▮▮ 6`: a choice with its votes. The correct one gets a mark when it is known.
+    fn choice_line(&self, paint: &Painter<'_>, width: u16, index: usize, ui: &Ui) -> Line<'static> {
+        const BARS: usize = 24;
+        let (choice, correct) = (&self.question.choices[index], correct_choice(&self.question));
+        let (votes, first_votes): (Votes, Option<Votes>) = (ui.votes(), ui.question.first_votes);
+        let is_marked = ui.question.marked.is_some_and(|marked| usize::from(marked) == index);
+        let is_open = ui.question.phase == QuestionPhase::Open;
+        let count = votes.get(index).copied().unwrap_or(0);
+        let earlier = first_votes.map_or_else(String::new, |votes| format!(" (first {})", votes[index]));
+        let max = votes.iter().max().map_or(0, |max| usize::try_from(*max).unwrap_or(BARS));
+        let bars_width = if max > 0 || first_votes.is_some() { BARS + 6 + earlier.len() } else { 0 };
+        let room = usize::from(width).saturating_sub(8 + bars_width);
+        let text = paint.clip(&choice.text, room);
+        let pad = " ".repeat(if bars_width > 0 { room - text.width() } else { 0 });
+        let selected = paint.glyphs.mark(ColourRole::Selected);
+        let (mark, style) = match correct {
+            Some(correct) if correct == index => {
+                (paint.glyphs.check_marks.0, bold(paint.style(ColourRole::Text)))
+            }
+            Some(_) => {
+                (if is_marked { paint.glyphs.check_marks.1 } else { " " }, paint.style(ColourRole::Dim))
+            }
+            None if is_marked && is_open => (selected, paint.style(ColourRole::Selected)),
+            None => (if is_marked { selected } else { " " }, paint.theme.value(&choice.text)),
+        };
+        let shape = if ui.question.choices == ChoiceKind::Statements {
+            " "
+        } else if PredictionChoice::FAILURES.contains(&&*choice.text) {
+            paint.glyphs.anomaly
+        } else {
+            paint.shape(&choice.text)
+        };
+        // In a large class one bar stands for several votes.
+        let bars = usize::try_from(count).unwrap_or(BARS) * BARS / max.max(BARS);
+        let bar = paint.glyphs.meter.0.repeat(bars);
+        let count = if count > 0 { format!(" {count}") } else { String::new() };
+        Line::from(vec![
+            Span::raw(format!(" {mark}")),
+            paint.span(format!("[{}] ", choice.letter), ColourRole::HintKey),
+            Span::styled(format!("{shape} {text}"), style),
+            Span::raw(format!("{pad} {bar}{count}{earlier}")),
+        ])
+    }
 }
 
 /// The longest hint that fits.
@@ -75,57 +119,10 @@ pub(crate) fn question_rows(ui: &Ui, width: u16) -> u16 {
 pub(crate) fn draw_question(paint: &mut Painter<'_>, area: Rect, ui: &Ui) -> Vec<Rect> {
     let Some(panel) = QuestionPanel::of(ui, area.width) else { return Vec::new() };
     let text = panel.text.iter().map(|line| paint.bold_span(format!(" {line}"), ColourRole::Text).into());
-    let (choices, correct) = (panel.question.choices.iter().enumerate(), correct_choice(&panel.question));
-    let choices = choices.map(|choice| choice_line(paint, area.width, choice, (ui, correct)));
+    let choices = (0..panel.question.choices.len()).map(|at| panel.choice_line(paint, area.width, at, ui));
     let below = panel.below.iter().map(|(text, role)| paint.span_line(format!(" {text}"), *role));
     let lines: Vec<Line<'_>> = text.chain(choices).chain(below).collect();
     let below = paint.bottom_panel(area, panel.rows(), &panel.title, &lines);
     let choices = if ui.question.is_open() { panel.question.choices.len() } else { 0 };
     below.rows().skip(panel.text.len()).take(choices).collect()
-}
-
-/// `▸[b] ▲ green        ▮▮▮▮▮▮ 6`: a choice with its votes. The correct one gets a mark when it is known.
-fn choice_line(
-    paint: &Painter<'_>,
-    width: u16,
-    (index, choice): (usize, &PredictionChoice),
-    (ui, correct): (&Ui, Option<usize>),
-) -> Line<'static> {
-    const BARS: usize = 24;
-    let (votes, first_votes): (Votes, Option<Votes>) = (ui.votes(), ui.question.first_votes);
-    let is_marked = ui.question.marked.is_some_and(|marked| usize::from(marked) == index);
-    let is_open = ui.question.phase == QuestionPhase::Open;
-    let count = votes.get(index).copied().unwrap_or(0);
-    let earlier = first_votes.map_or_else(String::new, |votes| format!(" (first {})", votes[index]));
-    let max = votes.iter().max().map_or(0, |max| usize::try_from(*max).unwrap_or(BARS));
-    let bars_width = if max > 0 || first_votes.is_some() { BARS + 6 + earlier.len() } else { 0 };
-    let room = usize::from(width).saturating_sub(8 + bars_width);
-    let text = paint.clip(&choice.text, room);
-    let pad = " ".repeat(if bars_width > 0 { room - text.width() } else { 0 });
-    let selected = paint.glyphs.mark(ColourRole::Selected);
-    let (mark, style) = match correct {
-        Some(correct) if correct == index => {
-            (paint.glyphs.check_marks.0, bold(paint.style(ColourRole::Text)))
-        }
-        Some(_) => (if is_marked { paint.glyphs.check_marks.1 } else { " " }, paint.style(ColourRole::Dim)),
-        None if is_marked && is_open => (selected, paint.style(ColourRole::Selected)),
-        None => (if is_marked { selected } else { " " }, paint.theme.value(&choice.text)),
-    };
-    let shape = if ui.question.choices == ChoiceKind::Statements {
-        " "
-    } else if PredictionChoice::FAILURES.contains(&&*choice.text) {
-        paint.glyphs.anomaly
-    } else {
-        paint.shape(&choice.text)
-    };
-    // In a large class one bar stands for several votes.
-    let bars = usize::try_from(count).unwrap_or(BARS) * BARS / max.max(BARS);
-    let bar = paint.glyphs.meter.0.repeat(bars);
-    let count = if count > 0 { format!(" {count}") } else { String::new() };
-    Line::from(vec![
-        Span::raw(format!(" {mark}")),
-        paint.span(format!("[{}] ", choice.letter), ColourRole::HintKey),
-        Span::styled(format!("{shape} {text}"), style),
-        Span::raw(format!("{pad} {bar}{count}{earlier}")),
-    ])
 }
