@@ -69,14 +69,11 @@ pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames)
         LastRead(ReadCondition::Stale(count)) => format!("a read is {} behind", counted(*count, "version")),
         LastOperation { kind, client, expected } => {
             let operation = if *kind == OperationKind::Read { "read" } else { "write" };
-            match expected {
-                OperationCondition::Outcome(outcome) => {
-                    format!("a {operation} is {}{}", outcome.description(), of(client))
-                }
-                OperationCondition::TookAtLeast(span) => {
-                    format!("a {operation} takes at least {span}{}", of(client))
-                }
-            }
+            let expected = match expected {
+                OperationCondition::Outcome(outcome) => format!("is {}", outcome.description()),
+                OperationCondition::TookAtLeast(span) => format!("takes at least {span}"),
+            };
+            format!("a {operation} {expected}{}", of(client))
         }
         History(model) => format!("the history is {}", model.name()),
         InFlight(count) => format!("{} in flight", counted(*count, "message")),

@@ -1,6 +1,8 @@
 //! Why a replica shows what it shows, what will repair it, and what would have prevented it. No sentence names a key: these
 //! also go to terminals without one, and over HTTP.
 
+use std::mem::discriminant;
+
 use crate::{
     action::{Command, MessageFault, NodeStatus},
     base::{KeyId, NodeId, SimDuration, SimTime},
@@ -192,26 +194,22 @@ pub enum ChangeResult {
 
 /// Changes of the preset by what each would have done.
 pub fn prevention_lines(tried: &[(&str, ChangeResult)]) -> Vec<String> {
-    let line = |opening: &str, belongs: fn(ChangeResult) -> bool| {
-        let texts =
-            tried.iter().filter(|(_, effect)| belongs(*effect)).map(|(change, effect)| match effect {
-                ChangeResult::Prevented(cost) => format!("{change}{}", cost.text()),
-                _ => (*change).to_owned(),
-            });
-        let texts: Vec<String> = texts.collect();
+    let openings = [
+        (ChangeResult::Prevented(ChangeCost::default()), "What would have prevented it"),
+        (ChangeResult::Refused, "These would only have made the operation itself fail"),
+        (ChangeResult::RefusedOneOfTwo, "These would only have made one of the two writes fail"),
+        (ChangeResult::Same, "These would not have helped"),
+    ];
+    let text = |(change, result): &(&str, ChangeResult)| match result {
+        ChangeResult::Prevented(cost) => format!("{change}{}", cost.text()),
+        _ => (*change).to_owned(),
+    };
+    let line = |(kind, opening): (ChangeResult, &str)| {
+        let alike = tried.iter().filter(|(_, result)| discriminant(result) == discriminant(&kind));
+        let texts: Vec<String> = alike.map(text).collect();
         (!texts.is_empty()).then(|| format!("{opening}: {}.", texts.join("; ")))
     };
-    let lines = [
-        line("What would have prevented it", |effect| matches!(effect, ChangeResult::Prevented(_))),
-        line("These would only have made the operation itself fail", |effect| {
-            effect == ChangeResult::Refused
-        }),
-        line("These would only have made one of the two writes fail", |effect| {
-            effect == ChangeResult::RefusedOneOfTwo
-        }),
-        line("These would not have helped", |effect| effect == ChangeResult::Same),
-    ];
-    lines.into_iter().flatten().collect()
+    openings.into_iter().filter_map(line).collect()
 }
 
 /// What a message would do if it arrived now.

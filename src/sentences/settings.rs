@@ -8,6 +8,7 @@ use crate::{
     },
     base::{Probability, SimDuration, ZoneId},
     net::DeliveryOrder,
+    terminal::paint::join,
 };
 
 use Setting::{
@@ -79,10 +80,7 @@ impl Setting {
             Level { level, .. } => level.to_string(),
             Freshness(level) => level.name().replace('_', " "),
             Copies(count, _) | FanOut(count) | MinReplicas(count) => count.to_string(),
-            CopiesByZone(zones) => {
-                let zones = zones.iter().map(|(name, copies)| format!("{name} {copies}"));
-                zones.collect::<Vec<_>>().join(", ")
-            }
+            CopiesByZone(zones) => join(zones.iter().map(|(name, copies)| format!("{name} {copies}")), ", "),
             Timeout(span) | MaxLag(span) | Apply(Some(span)) => span.to_string(),
             Apply(None) => "varies".into(),
             StandbyNames(names) => names.as_deref().unwrap_or("none").into(),
