@@ -124,10 +124,10 @@ fn file_stem(title: &str) -> String {
 fn write_new(stem: &str, ending: &str, bytes: &[u8]) -> Result<(String, File), String> {
     for number in 1..1_000_u32 {
         let name = if number == 1 { format!("{stem}.{ending}") } else { format!("{stem}-{number}.{ending}") };
-        let fill = |mut file: File| {
+        let write = |mut file: File| {
             file.write_all(bytes).map(|()| file).inspect_err(|_| drop(fs::remove_file(&name)))
         };
-        match File::create_new(&name).and_then(fill) {
+        match File::create_new(&name).and_then(write) {
             Ok(file) => return Ok((name, file)),
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             Err(error) => return Err(format!("not saved: {} ({name})", describe_io_error(&error))),

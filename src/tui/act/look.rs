@@ -10,7 +10,7 @@ use crate::{
         picture::visible_text,
         registry::{self, Action},
         ui::{
-            ActionResult, ClusterLayout, Effect, FogMode, ListEntry, ListKind, Overlay, PromptKind,
+            ActionResult, ClusterLayout, Effect, FogMode, ListEntry, ListKind, Overlay, Prompt, PromptKind,
             SidePanel, Toggle, Ui, View, action_entries, glossary_entries, verdict_entries,
         },
     },
@@ -81,8 +81,8 @@ impl Ui {
             Overlay::Choice(ListKind::Help, _) => return self.back_to_question(),
             // Phones go on voting.
             Overlay::Question => self.status.show("the question waits: Esc shows it again, n goes on"),
-            Overlay::Prompt(it) if it.kind == PromptKind::Filter => {
-                self.views.operations.table.set_filter("")
+            Overlay::Prompt(Prompt { kind: PromptKind::Filter, .. }) => {
+                self.views.operations.table.set_filter("");
             }
             Overlay::Choice(..) | Overlay::Prompt(_) => {}
         }
