@@ -1,14 +1,13 @@
 //! An animation in one file, which repeats for ever. A style sheet shows each element from one moment to another, without a
 //! script. Viewers without animations, and readers who want no motion, see one of the pictures.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::{fmt::Write, time::Duration};
+use std::{collections::BTreeSet, fmt::Write, time::Duration};
 
 use ratatui::buffer::Buffer;
 
 use super::{
-    elements::{DefaultColours, SvgElement, SvgGroups, document, svg_elements},
-    visible_elements::{VisibleElements, VisibleInterval},
+    elements::{document, svg_elements},
+    visible_elements::VisibleElements,
 };
 use crate::terminal::theme::ThemeKind;
 
@@ -18,24 +17,17 @@ pub struct AnimatedSvg {
     size: (u16, u16),
     /// Times are milliseconds.
     shown: VisibleElements,
-    parts: BTreeMap<VisibleInterval, SvgGroups>,
     still_at: u64,
 }
 
 impl AnimatedSvg {
     pub fn new(kind: ThemeKind, size: (u16, u16)) -> Self {
-        Self { kind, size, shown: VisibleElements::default(), parts: BTreeMap::new(), still_at: 0 }
+        Self { kind, size, shown: VisibleElements::default(), still_at: 0 }
     }
 
     /// Adds the picture that appears at `at`.
     pub fn add(&mut self, at: Duration, picture: &Buffer) {
-        self.advance(millis(at), svg_elements(picture, &DefaultColours::of(self.kind)));
-    }
-
-    fn advance(&mut self, at: u64, elements: Vec<SvgElement>) {
-        for (interval, element) in self.shown.update(at, elements) {
-            self.parts.entry(interval).or_default().add(&element);
-        }
+        self.shown.update(millis(at), svg_elements(picture, self.kind));
     }
 
     /// Chooses the picture for viewers without animations.
@@ -46,12 +38,11 @@ impl AnimatedSvg {
     /// The file. The animation begins again after `length`.
     pub fn render(mut self, length: Duration, title: &str) -> String {
         let length = millis(length).max(1);
-        self.advance(length, Vec::new());
-        let colours = DefaultColours::of(self.kind);
-        let durations: BTreeSet<u64> = self.parts.keys().map(|(from, to)| to - from).collect();
+        self.shown.update(length, Vec::new());
+        let durations: BTreeSet<u64> = self.shown.ended.keys().map(|(from, to)| to - from).collect();
         let mut drawn = style_sheet(&durations, length);
-        for ((from, to), groups) in &self.parts {
-            let groups = groups.render(&colours);
+        for ((from, to), groups) in &self.shown.ended {
+            let groups = groups.render(self.kind);
             if (*from, *to) == (0, length) {
                 drawn.push_str(&groups);
                 continue;

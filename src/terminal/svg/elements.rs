@@ -26,11 +26,9 @@ pub fn svg(buffer: &Buffer, kind: ThemeKind, title: &str) -> String {
 
 /// All elements of a picture, without a file around them.
 pub(super) fn svg_body(buffer: &Buffer, kind: ThemeKind) -> String {
-    let (mut groups, colours) = (SvgGroups::default(), DefaultColours::of(kind));
-    for element in &svg_elements(buffer, &colours) {
-        groups.add(element);
-    }
-    groups.render(&colours)
+    let mut groups = SvgGroups::default();
+    svg_elements(buffer, kind).iter().for_each(|element| groups.add(element));
+    groups.render(kind)
 }
 
 /// An SVG file around drawn elements.
@@ -107,9 +105,14 @@ impl SvgGroups {
         }
     }
 
-    pub(super) fn render(&self, colours: &DefaultColours) -> String {
-        let mut out = String::new();
-        for ((_, SvgStyle { colour, attributes }), [filled, stroked, texts]) in &self.0 {
+    pub(super) fn render(&self, kind: ThemeKind) -> String {
+        self.render_layer(ZOrder::Behind, kind) + &self.render_layer(ZOrder::InFront, kind)
+    }
+
+    pub(super) fn render_layer(&self, layer: ZOrder, kind: ThemeKind) -> String {
+        let (mut out, colours) = (String::new(), DefaultColours::of(kind));
+        let groups = self.0.iter().filter(|((z_order, _), _)| *z_order == layer);
+        for ((_, SvgStyle { colour, attributes }), [filled, stroked, texts]) in groups {
             // Writing to a String cannot fail.
             let fill = colour.as_ref().map(|colour| format!(" fill=\"{colour}\"")).unwrap_or_default();
             let _ = write!(out, "<g{fill}{attributes}>");
@@ -126,7 +129,7 @@ impl SvgGroups {
     }
 }
 
-pub(super) fn svg_elements(buffer: &Buffer, colours: &DefaultColours) -> Vec<SvgElement> {
+pub(super) fn svg_elements(buffer: &Buffer, kind: ThemeKind) -> Vec<SvgElement> {
     let mut elements = Vec::new();
     for y in 0..buffer.area.height {
         let mut x = 0;
@@ -134,7 +137,7 @@ pub(super) fn svg_elements(buffer: &Buffer, colours: &DefaultColours) -> Vec<Svg
             let cells = (x..buffer.area.width).map(|x| &buffer[(buffer.area.x + x, buffer.area.y + y)]);
             let run = CellRun::at((MARGIN + u32::from(x) * CELL.0, MARGIN + u32::from(y) * CELL.1), cells);
             x += run.cells;
-            run.draw(colours, &mut elements);
+            run.draw(&DefaultColours::of(kind), &mut elements);
         }
     }
     elements

@@ -7,11 +7,8 @@ use std::fmt::{Display, Write};
 use ratatui::{buffer::Buffer, style::Color};
 
 use super::{
-    elements::{
-        CELL, DefaultColours, MARGIN, SvgElement, SvgGroups, ZOrder, escape_xml, svg_body, svg_colour,
-        svg_elements,
-    },
-    visible_elements::{VisibleElements, VisibleInterval},
+    elements::{CELL, DefaultColours, MARGIN, ZOrder, escape_xml, svg_body, svg_colour, svg_elements},
+    visible_elements::VisibleElements,
 };
 use crate::terminal::theme::ThemeKind;
 
@@ -28,8 +25,6 @@ pub struct FrameSequence {
     /// Times are numbers of pictures.
     shown: VisibleElements,
     count: u64,
-    /// Backgrounds come before letters, however long they are visible.
-    parts: BTreeMap<(ZOrder, VisibleInterval), SvgGroups>,
     /// From each colour of the light terminal to the one of the dark terminal.
     dark: BTreeMap<String, String>,
 }
@@ -38,14 +33,8 @@ impl FrameSequence {
     pub fn add(&mut self, frame: &ThemedFrame) {
         self.size = (frame.light.area.width, frame.light.area.height);
         self.record_colours(frame);
-        self.advance(svg_elements(&frame.light, &DefaultColours::of(ThemeKind::Light)));
+        self.shown.update(self.count, svg_elements(&frame.light, ThemeKind::Light));
         self.count += 1;
-    }
-
-    fn advance(&mut self, elements: Vec<SvgElement>) {
-        for (interval, element) in self.shown.update(self.count, elements) {
-            self.parts.entry((element.z_order, interval)).or_default().add(&element);
-        }
     }
 
     /// A picture outside the sequence, in the same colours.
@@ -66,12 +55,17 @@ impl FrameSequence {
 
     /// All pictures in one drawing. The attribute `data-s="3 17"` says that a part is visible from picture 3 to 16.
     pub fn render(&mut self, title: &str) -> String {
-        self.advance(Vec::new());
-        let colours = DefaultColours::of(ThemeKind::Light);
+        self.shown.update(self.count, Vec::new());
         let mut parts = String::new();
-        for ((_, (from, to)), groups) in &self.parts {
-            // Writing to a String cannot fail.
-            let _ = write!(parts, "<g data-s=\"{from} {to}\">{}</g>", groups.render(&colours).trim_end());
+        // Backgrounds come before letters, however long they are visible.
+        for layer in [ZOrder::Behind, ZOrder::InFront] {
+            for ((from, to), groups) in &self.shown.ended {
+                let drawn = groups.render_layer(layer, ThemeKind::Light);
+                if !drawn.is_empty() {
+                    // Writing to a String cannot fail.
+                    let _ = write!(parts, "<g data-s=\"{from} {to}\">{}</g>", drawn.trim_end());
+                }
+            }
         }
         svg_element(self.size, title, parts)
     }

@@ -2,28 +2,29 @@
 
 use std::collections::BTreeMap;
 
-use super::elements::SvgElement;
+use super::elements::{SvgElement, SvgGroups};
 
 /// Start and end; the end is excluded.
-pub(super) type VisibleInterval = (u64, u64);
+type VisibleInterval = (u64, u64);
 
-/// The elements of the last picture, each with the time of its first appearance.
 #[derive(Debug, Default)]
-pub(super) struct VisibleElements(BTreeMap<SvgElement, u64>);
+pub(super) struct VisibleElements {
+    /// The elements of the last picture, each with the time of its first appearance.
+    shown: BTreeMap<SvgElement, u64>,
+    /// The elements that are no longer there.
+    pub(super) ended: BTreeMap<VisibleInterval, SvgGroups>,
+}
 
 impl VisibleElements {
-    /// Takes the picture that appears at `at`. Returns the elements that are no longer there.
-    pub(super) fn update(
-        &mut self,
-        at: u64,
-        elements: Vec<SvgElement>,
-    ) -> Vec<(VisibleInterval, SvgElement)> {
-        let mut before = std::mem::take(&mut self.0);
+    /// Takes the picture that appears at `at`.
+    pub(super) fn update(&mut self, at: u64, elements: Vec<SvgElement>) {
+        let mut before = std::mem::take(&mut self.shown);
         for element in elements {
             let since = before.remove(&element).unwrap_or(at);
-            self.0.entry(element).or_insert(since);
+            self.shown.entry(element).or_insert(since);
         }
-        let gone = before.into_iter().filter(|(_, since)| *since < at);
-        gone.map(|(element, since)| ((since, at), element)).collect()
+        for (element, since) in before.into_iter().filter(|(_, since)| *since < at) {
+            self.ended.entry((since, at)).or_default().add(&element);
+        }
     }
 }
