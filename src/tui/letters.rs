@@ -47,11 +47,9 @@ impl PixelSize {
 
     /// `None` if a character has no large letter.
     pub(super) fn width(self, text: &str) -> Option<u16> {
-        let mut pixels: u16 = 0;
-        for letter in text.chars() {
-            pixels = pixels.checked_add(u16::try_from(letter_pixels(letter)?[0].len()).ok()? + 1)?;
-        }
-        Some(pixels.saturating_sub(1).checked_mul(self.half_columns)?.div_ceil(2))
+        let pixels: Option<usize> =
+            text.chars().map(|letter| Some(letter_pixels(letter)?[0].len() + 1)).sum();
+        Some(u16::try_from(pixels?).ok()?.saturating_sub(1).checked_mul(self.half_columns)?.div_ceil(2))
     }
 
     pub(super) fn fits(self, text: &str, columns: u16) -> bool {

@@ -2,7 +2,7 @@
 
 use crate::{
     lab::{Snapshot, StepFocus},
-    tui::ui::{ListKind, Ui, View, message_entries, session_entries},
+    tui::ui::{ListKind, Overlay, Ui, View, message_entries, session_entries},
 };
 
 impl Ui {
@@ -22,21 +22,18 @@ impl Ui {
 
     /// Open lists stay up to date while the run goes on.
     fn refresh_lists(&mut self, snapshot: &Snapshot) {
-        if let Some(list) = self.overlay.list_of(ListKind::Messages)
-            && !snapshot.is_running()
-            && !snapshot.delivery_previews.is_empty()
-        {
-            list.entries = message_entries(snapshot);
-        }
-        if let Some(list) = self.overlay.list_of(ListKind::Session) {
-            list.entries = session_entries(&self.selection, self.glyphs, snapshot);
-        }
-        if self.overlay.list_of(ListKind::Verdicts).is_some() {
-            let entries = self.verdict_entries(snapshot);
-            if let Some(list) = self.overlay.list_of(ListKind::Verdicts) {
-                list.entries = entries;
-                list.move_selection(0);
-            }
+        let Overlay::Choice(kind, _) = self.overlay else { return };
+        let has_previews = || !snapshot.is_running() && !snapshot.delivery_previews.is_empty();
+        let entries = match kind {
+            ListKind::Messages if has_previews() => message_entries(snapshot),
+            ListKind::Session => session_entries(&self.selection, self.glyphs, snapshot),
+            ListKind::Verdicts => self.verdict_entries(snapshot),
+            _ => return,
+        };
+        let Some(list) = self.overlay.list_of(kind) else { return };
+        list.entries = entries;
+        if kind == ListKind::Verdicts {
+            list.move_selection(0);
         }
     }
 

@@ -40,12 +40,8 @@ impl FilterList {
         let Some(last) = shown.len().checked_sub(1) else { return };
         let wanted = self.selected.saturating_add_signed(by).min(last);
         let is_entry = |index: &usize| !shown[*index].is_heading();
-        let (mut before, mut after) = ((0..=wanted).rev(), wanted..=last);
-        let found = if by < 0 {
-            before.find(is_entry).or_else(|| after.find(is_entry))
-        } else {
-            after.find(is_entry).or_else(|| before.find(is_entry))
-        };
+        let (before, after) = ((0..=wanted).rfind(is_entry), (wanted..=last).find(is_entry));
+        let found = if by < 0 { before.or(after) } else { after.or(before) };
         self.selected = found.unwrap_or(self.selected);
     }
 

@@ -9,6 +9,8 @@
 //! messages   Write 12  WriteAck 9
 //! ```
 
+use std::{iter, mem};
+
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
@@ -89,25 +91,16 @@ pub(super) fn quantile(times: &[SimDuration], percent: usize) -> Option<SimDurat
 
 /// Counts sorted times in at most `limit` buckets, each with its upper bound, which is a round number.
 fn time_buckets(times: &[SimDuration], limit: usize) -> Vec<(SimDuration, u64)> {
-    let mut buckets: Vec<(SimDuration, u64)> = Vec::new();
-    for time in times {
-        let upper = round_up(time.0);
-        // Empty buckets have a row too.
-        while buckets.last().is_none_or(|(last, _)| last.0 < upper) {
-            let next = buckets.last().map_or(upper, |(last, _)| round_up(last.0 + 1));
-            buckets.push((SimDuration(next), 0));
-        }
-        if let Some((_, count)) = buckets.last_mut() {
-            *count += 1;
-        }
-    }
-    let spare = buckets.len().saturating_sub(limit.max(1));
-    let merged: u64 = buckets.iter().take(spare).map(|(_, count)| count).sum();
-    let mut kept = buckets.split_off(spare);
-    if let Some(first) = kept.first_mut() {
-        first.1 += merged;
-    }
-    kept
+    // Empty buckets have a row too.
+    let next = |upper: &u64| (times.last()?.0 > *upper).then(|| round_up(upper + 1));
+    let uppers: Vec<u64> = iter::successors(times.first().map(|time| round_up(time.0)), next).collect();
+    let mut counted = 0;
+    let bucket = |upper: &u64| {
+        let up_to = times.partition_point(|time| time.0 <= *upper) as u64;
+        (SimDuration(*upper), up_to - mem::replace(&mut counted, up_to))
+    };
+    // The first bucket that has room also counts all shorter times.
+    uppers[uppers.len().saturating_sub(limit.max(1))..].iter().map(bucket).collect()
 }
 
 /// Reads by the age of the newest write of their key.
