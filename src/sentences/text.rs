@@ -5,7 +5,7 @@ use std::fmt::Display;
 use crate::{
     action::SessionGuarantee,
     data::{KeyState, Version},
-    terminal::paint::clip,
+    terminal::paint::{clip, join},
 };
 
 /// `read your writes`.
@@ -31,6 +31,13 @@ pub(super) fn version_text(version: &Version) -> String {
 /// A value, cut so that a long one leaves room for the sentence.
 pub(super) fn brief(value: &dyn Display) -> String {
     clip(&value.to_string(), 120, "…")
+}
+
+/// `a, b and 3 more`: at most `max` things, and the number of the others.
+pub fn list_text(things: impl ExactSizeIterator<Item: ToString>, max: usize) -> String {
+    let more = things.len().saturating_sub(max);
+    let listed = join(things.take(max), ", ");
+    if more == 0 { listed } else { format!("{listed} and {more} more") }
 }
 
 /// `a and b`, or `nothing`.

@@ -2,7 +2,10 @@
 
 use std::sync::Arc;
 
-use super::{outcomes::outcome_text, text::version_text};
+use super::{
+    outcomes::outcome_text,
+    text::{list_text, version_text},
+};
 use crate::{
     action::OperationKind,
     base::{ClientId, NodeId, SimTime},
@@ -61,7 +64,7 @@ pub enum WriteEnding {
 impl WriteFinding {
     pub fn text(&self, write: &Version, names: &DisplayNames) -> String {
         let key = names.key(write.key);
-        let nodes = |nodes: &[NodeId]| list_text(nodes.iter().map(|node| names.node(*node).to_owned()));
+        let nodes = |nodes: &[NodeId]| list_text(names.nodes(nodes).into_iter(), MAX_LISTED);
         match self {
             Self::Initial => format!("{} is the initial value of {key}.", version_text(write)),
             Self::Written { client, node, at } => {
@@ -134,11 +137,5 @@ impl WriteEnding {
 
 /// `ams (0.10s), lon (0.20s)`.
 fn places_text(places: &[(NodeId, SimTime)], names: &DisplayNames) -> String {
-    list_text(places.iter().map(|(node, at)| format!("{} ({at})", names.node(*node))))
-}
-
-fn list_text(items: impl ExactSizeIterator<Item = String>) -> String {
-    let more = items.len().saturating_sub(MAX_LISTED);
-    let listed = items.take(MAX_LISTED).collect::<Vec<_>>().join(", ");
-    if more == 0 { listed } else { format!("{listed} and {more} more") }
+    list_text(places.iter().map(|(node, at)| format!("{} ({at})", names.node(*node))), MAX_LISTED)
 }

@@ -11,7 +11,7 @@ use crate::{
         ReplicaFreshness, Snapshot, StaleReadAction,
     },
     scenario::Scenario,
-    sentences::{GOAL_MISSED, challenge_text, goal_reached_text},
+    sentences::{GOAL_MISSED, challenge_text, goal_reached_text, list_text},
     terminal::{
         paint::join,
         theme::{ASCII, ColourDepth, Theme, ThemeKind},
@@ -91,12 +91,8 @@ pub(super) fn print_knobs(snapshot: &Snapshot, say: LineOutput<'_>) {
 pub(super) fn describe_replicas(snapshot: &Snapshot) -> String {
     const MAX_NAMES: usize = 12;
     let replicas = &snapshot.view.replicas;
-    let names: Vec<&str> = replicas.iter().take(MAX_NAMES).map(|replica| &*replica.name).collect();
-    let more = match replicas.len().saturating_sub(MAX_NAMES) {
-        0 => String::new(),
-        more => format!(" and {more} more"),
-    };
-    format!("{}: {}{more}", pluralize(replicas.len() as u64, "replica"), names.join(", "))
+    let names = list_text(replicas.iter().map(|replica| &replica.name), MAX_NAMES);
+    format!("{}: {names}", pluralize(replicas.len() as u64, "replica"))
 }
 
 /// Prints whether the replicas agree, then a line for each replica, then partitions and lost writes.
