@@ -133,12 +133,7 @@ impl Ui {
                 self.on_question_action(action, snapshot)?
             }
             NextEvidence | PreviousEvidence => return Err(Refusal::NeedsHistory),
-            Inspect
-                if self.side_panel == SidePanel::Explanation
-                    && !snapshot.explanation.preventions.is_empty() =>
-            {
-                self.open_cures(snapshot)
-            }
+            Inspect if self.offers_cures(snapshot) => self.open_cures(snapshot),
             Explain => self.toggle_explanation(snapshot),
             Inspect => self.toggle_side_panel(SidePanel::Inspector),
             Filter => self.open_filter(),

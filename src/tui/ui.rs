@@ -250,6 +250,11 @@ impl Ui {
         (wanted != snapshot.explained).then_some(LaboratoryRequest::Explain(wanted))
     }
 
+    /// True if the open explanation has changes that Enter lists with their prices.
+    pub(crate) fn offers_cures(&self, snapshot: &Snapshot) -> bool {
+        self.side_panel == SidePanel::Explanation && !snapshot.explanation.preventions.is_empty()
+    }
+
     /// An open explanation goes on with the new replica.
     pub(crate) fn select_replica(&mut self, index: usize) -> Vec<Effect> {
         self.explanation.restart();

@@ -25,8 +25,13 @@ impl Ui {
         request_from_key(action, plan.commands)
     }
 
-    /// Adds a second client beside the selected replica.
-    pub(super) fn add_guest(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+    /// Selects the next client. If there is only one, adds a second beside the selected replica.
+    pub(super) fn next_client(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        if snapshot.view.active_clients().nth(1).is_some() || snapshot.scenario.has_no_clients() {
+            self.selection.next_client(snapshot);
+            let client = &snapshot.view.clients[self.selection.client.index()];
+            return self.done(format!("you act as {}", client.name));
+        }
         let is_taken = snapshot.view.active_clients().any(|(_, client)| &*client.name == "guest");
         let name = if is_taken { "visitor" } else { "guest" };
         let join = Command::Join(ClientSpec::new(name, self.selection.replica));

@@ -71,16 +71,7 @@ impl Ui {
         }
         let (keys, count) = (snapshot.view.keys.len(), snapshot.view.replicas.len());
         let step = match action {
-            Action::Client
-                if snapshot.view.active_clients().nth(1).is_none() && !snapshot.scenario.has_no_clients() =>
-            {
-                return Ok(self.add_guest(snapshot));
-            }
-            Action::Client => {
-                self.selection.next_client(snapshot);
-                let client = &snapshot.view.clients[self.selection.client.index()];
-                return Ok(self.done(format!("you act as {}", client.name)));
-            }
+            Action::Client => return Ok(self.next_client(snapshot)),
             Action::NextKey | Action::PreviousKey if keys < 2 => return Err(Refusal::SingleKey),
             Action::NextKey => 1,
             Action::PreviousKey => keys - 1,

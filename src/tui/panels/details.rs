@@ -327,8 +327,7 @@ pub(crate) fn draw_details_panel(
     let explains = ui.side_panel == SidePanel::Explanation;
     let title = if explains { "why?" } else { "inspector" };
     let title = format!("{title} {}", snapshot.replica_name(ui.selection.replica));
-    let compares = explains && !snapshot.explanation.preventions.is_empty();
-    let cures = if compares { "Enter: cures and prices, " } else { "" };
+    let cures = if ui.offers_cures(snapshot) { "Enter: cures and prices, " } else { "" };
     let luck = if explains && snapshot.explanation.is_about_anomaly { "%: when decided, " } else { "" };
     paint.rule(rule, &ui.title_with_keys(&title, &format!("{cures}{luck}Esc closes")));
     draw_details(paint, below, ui, snapshot);
