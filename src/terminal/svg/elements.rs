@@ -27,7 +27,9 @@ pub fn svg(buffer: &Buffer, kind: ThemeKind, title: &str) -> String {
 /// All elements of a picture, without a file around them.
 pub(super) fn svg_body(buffer: &Buffer, kind: ThemeKind) -> String {
     let mut groups = SvgGroups::default();
-    svg_elements(buffer, kind).iter().for_each(|element| groups.add(element));
+    for element in &svg_elements(buffer, kind) {
+        groups.add(element);
+    }
     groups.render(kind)
 }
 

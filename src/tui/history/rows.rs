@@ -7,9 +7,7 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::{
     check::{
-        history::{
-            History, HistoryOutcome, HistoryValue, ObjectAction, Operation, RecordedOperation, SourceLines,
-        },
+        history::{History, HistoryOutcome, HistoryValue, ObjectAction, SourceLines},
         linear::{HistoryVerdict, ObjectVerdict, Witness},
     },
     histories::HistoryFormat,
@@ -123,41 +121,37 @@ impl HistoryRows {
         match index {
             OperationIndex::OfObject { object, at } => {
                 let object = &self.imported.history.objects[object as usize];
-                let Operation { ref process, ref function, ref action, invoked, returned, lines } =
-                    object.operations[at as usize];
-                let (key, operand) = (object.key.as_ref(), Some(truncated(&ActionOperand(action))));
-                let is_read = matches!(action, ObjectAction::Read(_));
+                let operation = &object.operations[at as usize];
+                let operand = Some(truncated(&ActionOperand(&operation.action)));
+                let is_read = matches!(operation.action, ObjectAction::Read(_));
                 let (argument, result) = if is_read { (None, operand) } else { (operand, None) };
-                let outcome = if returned.is_some() { HistoryOutcome::Ok } else { HistoryOutcome::Unknown };
+                let outcome =
+                    if operation.returned.is_some() { HistoryOutcome::Ok } else { HistoryOutcome::Unknown };
                 OperationDetails {
-                    process,
-                    key,
-                    function,
+                    process: &operation.process,
+                    key: object.key.as_ref(),
+                    function: &operation.function,
                     outcome,
-                    invoked,
-                    returned,
-                    lines,
+                    invoked: operation.invoked,
+                    returned: operation.returned,
+                    lines: operation.lines,
                     argument,
                     result,
                 }
             }
             OperationIndex::Uninformative(at) => {
-                let it = &self.imported.history.uninformative[at as usize];
-                let RecordedOperation {
-                    ref process, ref function, outcome, invoked, returned, lines, ..
-                } = *it;
-                let (key, result) = (it.key.as_ref(), None);
-                let argument = (it.argument != HistoryValue::Nil).then(|| truncated(&it.argument));
+                let operation = &self.imported.history.uninformative[at as usize];
                 OperationDetails {
-                    process,
-                    key,
-                    function,
-                    outcome,
-                    invoked,
-                    returned,
-                    lines,
-                    argument,
-                    result,
+                    process: &operation.process,
+                    key: operation.key.as_ref(),
+                    function: &operation.function,
+                    outcome: operation.outcome,
+                    invoked: operation.invoked,
+                    returned: operation.returned,
+                    lines: operation.lines,
+                    argument: (operation.argument != HistoryValue::Nil)
+                        .then(|| truncated(&operation.argument)),
+                    result: None,
                 }
             }
         }
@@ -168,10 +162,9 @@ impl HistoryRows {
     }
 
     pub(super) fn row_of(&self, object: usize, at: usize) -> Option<usize> {
-        let Operation { invoked, lines, .. } =
-            self.imported.history.objects.get(object)?.operations.get(at)?;
+        let it = self.imported.history.objects.get(object)?.operations.get(at)?;
         let index = OperationIndex::of_object(object, at);
-        self.operations.binary_search(&RowKey { invoked: *invoked, line: lines.invoked, index }).ok()
+        self.operations.binary_search(&RowKey { invoked: it.invoked, line: it.lines.invoked, index }).ok()
     }
 
     /// Marks the evidence of each violation.
