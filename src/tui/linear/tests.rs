@@ -123,7 +123,7 @@ fn nothing_that_is_typed_panics_hangs_or_answers_with_more_than_plain_lines() {
         }
     }
     let mut text = String::new();
-    answered(&mut linear, &"w".repeat(5_000), &mut text);
+    let _ = answered(&mut linear, &"w".repeat(5_000), &mut text);
     assert!(text.contains("too long"), "{text}");
 }
 

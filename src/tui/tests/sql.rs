@@ -127,7 +127,7 @@ fn lines_set_the_delay_of_one_standby_and_tell_its_state() {
     let (seed, mut said) = (scenario.seed, String::new());
     let mut repl = Repl::new(scenario.into(), seed);
     for line in ["set apply db3 5s", "w", "wait 1s", "pick db3", "f pause apply", "status"] {
-        repl.execute(line, &mut |text| said += text);
+        let _ = repl.execute(line, &mut |text| said += text);
     }
     let db3 = "received 1, applied 0; readers do not see w1; applying is paused";
     assert!(said.contains("received 1, applied 1.") && said.contains(db3), "{said}");
