@@ -295,7 +295,7 @@ impl Watched {
             first_stale_read: StaleReadAction::Ignore,
             clock: ClockState::Running,
         };
-        Self { laboratory: Laboratory::new(w1(replicas, delay), start), looked: cpu_time() }
+        Self { laboratory: Laboratory::new(w1(replicas, delay), start), looked: wall_time() }
     }
 }
 
@@ -304,7 +304,8 @@ impl Subject for Watched {
         let steps = steps_for(messages, self.laboratory.timeline().simulation().scenario());
         while steps > self.laboratory.timeline().position().step {
             self.laboratory.advance(SimTime(u64::MAX), 256);
-            if cpu_time().saturating_sub(self.looked) >= Duration::from_millis(50) {
+            // To ask for CPU time costs as much as dozens of steps.
+            if wall_time().saturating_sub(self.looked) >= Duration::from_millis(50) {
                 let snapshot = self.laboratory.snapshot();
                 black_box((
                     &*snapshot.view,
@@ -312,7 +313,7 @@ impl Subject for Watched {
                     &*snapshot.losses,
                     &*snapshot.dropped_messages,
                 ));
-                self.looked = cpu_time();
+                self.looked = wall_time();
             }
         }
     }
