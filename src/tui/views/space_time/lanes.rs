@@ -223,8 +223,9 @@ fn draw_operation(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>, call: &Diag
     }
     paint.cell(Position::new(x, row), glyph, style);
     // The value follows if there is room before the client's next operation.
-    let next = ctx.chart.calls.iter().filter(|other| other.client == call.client && other.op > call.op);
-    let until = next.map(|other| layout.column(other.asked.at)).chain([right]).min().unwrap_or(right);
+    let later = &ctx.chart.calls[ctx.chart.calls.partition_point(|other| other.op <= call.op)..];
+    let next = later.iter().find(|other| other.client == call.client);
+    let until = next.map_or(right, |other| layout.column(other.asked.at));
     if let Some(value) = value.filter(|value| value.width() <= usize::from(until.saturating_sub(x + 2))) {
         let area = Rect { x: x + 1, y: row, width: until.saturating_sub(x + 1), height: 1 };
         paint.line(area, 0, &Line::styled(value.to_owned(), style));

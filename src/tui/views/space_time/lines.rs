@@ -2,8 +2,6 @@
 //! slants. A line that crosses another lane is hidden there. Lanes that touch leave no room for lines: there an arrowhead on
 //! the recipient's lane shows from which side the message came.
 
-use std::collections::BTreeMap;
-
 use crate::{
     base::SimDuration,
     lab::chart::{CausalRelation, DeliveryOutcome, MessageArrow},
@@ -13,14 +11,15 @@ use crate::{
 
 use super::lanes::DiagramContext;
 
-/// By column and row: the dots of all lines in the cell, and the style of the last line.
-type BrailleDots = BTreeMap<(u16, u16), (u8, Style)>;
+/// For each cell of the time axis, row by row: the dots of all lines in it, and the style of the last line.
+type BrailleDots = [(u8, Style)];
 
 pub(super) fn draw(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
     if ctx.layout.gap == 1 {
         return draw_arrivals(paint, ctx);
     }
-    let mut dots = BrailleDots::new();
+    let area = ctx.layout.time_area;
+    let mut dots = vec![(0, Style::new()); area.area() as usize];
     let mut heads = Vec::new();
     // Highlighted messages lie on top.
     let mut arrows: Vec<&MessageArrow> = drawn_arrows(ctx).collect();
@@ -28,11 +27,11 @@ pub(super) fn draw(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
     for arrow in arrows {
         heads.extend(add_line(paint, ctx, arrow, &mut dots));
     }
-    for ((x, y), (bits, style)) in dots {
-        let at = Position::new(x, y);
-        if paint.buffer.cell(at).is_some_and(|cell| cell.symbol() == " ") {
-            let braille = char::from_u32(0x2800 + u32::from(bits)).unwrap_or(' ').to_string();
-            paint.cell(at, if paint.glyphs.is_ascii() { ascii(bits) } else { &braille }, style);
+    for (at, (bits, style)) in area.positions().zip(dots) {
+        if bits != 0 && paint.buffer.cell(at).is_some_and(|cell| cell.symbol() == " ") {
+            let mut bytes = [0; 4];
+            let braille = char::from_u32(0x2800 + u32::from(bits)).unwrap_or(' ').encode_utf8(&mut bytes);
+            paint.cell(at, if paint.glyphs.is_ascii() { ascii(bits) } else { braille }, style);
         }
     }
     for (at, glyph, style) in heads {
@@ -132,13 +131,10 @@ fn add_line(
 fn set_dot(area: Rect, x: i32, y: i32, style: Style, dots: &mut BrailleDots) {
     /// The bits of a Braille cell: left column, right column, from the top.
     const BITS: [[u8; 4]; 2] = [[0x01, 0x02, 0x04, 0x40], [0x08, 0x10, 0x20, 0x80]];
-    let (Ok(column), Ok(row)) = (u16::try_from(x.div_euclid(2)), u16::try_from(y.div_euclid(4))) else {
-        return;
-    };
-    if column < area.width {
-        let index = |dot: i32, count| usize::try_from(dot.rem_euclid(count)).unwrap_or(0);
-        let cell = dots.entry((area.x + column, row)).or_insert((0, style));
-        *cell = (cell.0 | BITS[index(x, 2)][index(y, 4)], style);
+    let (Ok(x), Ok(y)) = (usize::try_from(x), usize::try_from(y - 4 * i32::from(area.y))) else { return };
+    let width = usize::from(area.width);
+    if let Some(cell) = dots.get_mut(y / 4 * width + x / 2).filter(|_| x / 2 < width) {
+        *cell = (cell.0 | BITS[x % 2][y % 4], style);
     }
 }
 
