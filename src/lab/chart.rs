@@ -13,7 +13,7 @@
 use std::sync::Arc;
 
 use super::Timeline;
-use crate::base::{KeyId, RunPosition, SimDuration, SimTime};
+use crate::base::{KeyId, SimDuration, SimTime};
 
 mod builder;
 mod cone;
@@ -31,8 +31,8 @@ pub use diagram::{
 #[derive(Debug, Default)]
 pub(super) struct DiagramCache(Option<(DiagramCacheKey, Arc<SpaceTimeDiagram>)>);
 
-/// The window, the playhead's step, the number of the line, its end, its number of commands, and the shown key.
-type DiagramCacheKey = ((SimTime, SimTime), u64, u64, RunPosition, usize, KeyId);
+/// The window, the number of the line, its end, its number of commands, and the shown key.
+type DiagramCacheKey = ((SimTime, SimTime), u64, (u64, Option<SimTime>), usize, KeyId);
 
 impl DiagramCache {
     pub(super) fn of(
@@ -41,14 +41,10 @@ impl DiagramCache {
         focus: KeyId,
         width: SimDuration,
     ) -> Arc<SpaceTimeDiagram> {
-        let RunPosition { step, at } = timeline.position();
-        let window = window(at, width);
-        let mut end = timeline.end();
-        if !timeline.is_in_past() {
-            // Without a future, the time since the last step changes nothing.
-            end.at = SimTime::ZERO;
-        }
-        let key = (window, step, timeline.generation(), end, timeline.log().len(), focus);
+        let window = window(timeline.position().at, width);
+        // In the past, the playhead only chooses the window. Without a future, the time since the last step changes nothing.
+        let end = (timeline.end().step, timeline.is_in_past().then(|| timeline.end().at));
+        let key = (window, timeline.generation(), end, timeline.log().len(), focus);
         self.0.take_if(|(known, _)| *known != key);
         let build = || (key, Arc::new(SpaceTimeDiagram::of(timeline, window, focus)));
         Arc::clone(&self.0.get_or_insert_with(build).1)

@@ -23,6 +23,7 @@ pub struct SpaceTimeDiagram {
     /// Oldest first.
     pub events: Vec<DiagramEvent>,
     pub arrows: Vec<MessageArrow>,
+    /// In the order of their ids.
     pub calls: Vec<DiagramOperation>,
     pub bars: Vec<FaultInterval>,
     /// By replica: its values of the focused key, oldest first. Empty if versions of the key are merged: then no single
