@@ -80,8 +80,6 @@ pub enum CannotTravel {
     NoSuchBranch,
 }
 
-/// The most steps that a seek runs forward without a keyframe.
-pub(super) const MAX_SEEK_REPLAY: u64 = 4_096;
 /// The limits for branches, and for the commands in all of them; the oldest are dropped first.
 const MAX_BRANCHES: usize = 64;
 const MAX_BRANCHED: usize = 2 * MAX_COMMANDS;
@@ -123,8 +121,6 @@ impl Timeline {
     /// A line that begins at a keyframe.
     pub(super) fn from_keyframe(seed: Seed, beginning: Keyframe) -> Self {
         let at = beginning.at;
-        let mut journal = FactJournal::default();
-        journal.restart(at);
         Self {
             seed,
             live: Box::new(beginning.restore()),
@@ -132,7 +128,7 @@ impl Timeline {
             cursor: beginning.cursor,
             end: at,
             keyframes: Keyframes::new(beginning),
-            journal,
+            journal: FactJournal::starting_at(at),
             undone: Vec::new(),
             branches: Vec::new(),
             generation: 0,
@@ -146,7 +142,7 @@ impl Timeline {
     /// A separate line that begins at the playhead and has no commands. Running it shows what happens if nobody acts.
     #[must_use]
     pub fn fork(&self) -> Self {
-        Self::from_keyframe(self.seed, Keyframe::new(RunState::clone(&self.live), 0))
+        self.fork_from(RunState::clone(&self.live))
     }
 
     /// As [`Self::fork`], but all later draws follow from `luck`: delays, losses, timers. The workload stays the same.
@@ -154,7 +150,12 @@ impl Timeline {
     pub fn fork_with_luck(&self, luck: Seed) -> Self {
         let mut state = RunState::clone(&self.live);
         state.simulation.change_luck(luck);
-        Self::from_keyframe(self.seed, Keyframe::new(state, 0))
+        self.fork_from(state)
+    }
+
+    fn fork_from(&self, state: RunState) -> Self {
+        let journal = FactJournal::starting_at(self.position());
+        Self::from_keyframe(self.seed, Keyframe::new(state, &journal, 0))
     }
 
     /// A new run with the same workload. Also the draws before the first step follow from `luck`: the phases of timers.
@@ -302,11 +303,13 @@ impl Timeline {
     }
 
     /// True if the next step repeats a command of the log.
+    #[inline]
     pub fn next_is_command(&self) -> bool {
         self.log.get(self.cursor).is_some_and(|logged| logged.at.step == self.position().step)
     }
 
     /// The time of the next step: an event, or a logged command if the playhead is in the past.
+    #[inline]
     pub fn next_at(&self) -> Option<SimTime> {
         if self.next_is_command() {
             Some(self.log[self.cursor].at.at)
@@ -402,15 +405,14 @@ impl Timeline {
 
     #[cold]
     pub(super) fn add_keyframe(&mut self) {
-        self.keyframes.insert(Keyframe::new(RunState::clone(&self.live), self.cursor));
+        let frame = Keyframe::new(RunState::clone(&self.live), &self.journal, self.cursor);
+        self.keyframes.insert(frame, self.end.step);
     }
 
     /// Performs the next step if it is due by `limit`.
     pub fn step_within(&mut self, limit: SimTime) -> bool {
         let is_command = self.next_is_command();
-        let next_at =
-            if is_command { Some(self.log[self.cursor].at.at) } else { self.simulation().next_at() };
-        if next_at.is_none_or(|at| at > limit) {
+        if self.next_at().is_none_or(|at| at > limit) {
             return false;
         }
         let page = self.journal.page();

@@ -1,5 +1,5 @@
-//! The journal has the newest records of a run, up to the playhead. After a seek to an earlier time the timeline derives them
-//! again, from a keyframe and the log.
+//! The journal has the newest records of a run, up to the playhead. A keyframe keeps the last of them; after a seek
+//! the timeline derives the rest again.
 //!
 //! ```text
 //!   ████ │ ████ │ ████ │ … │ ██░░    records are written straight into the newest page; when it is full, the oldest
@@ -147,6 +147,12 @@ impl FactJournal {
         self.all_pages().flat_map(JournalPage::facts)
     }
 
+    /// As [`Self::facts`], but quicker. It may leave out the facts of operations and messages that met no obstacle.
+    pub fn unusual_facts(&self) -> impl DoubleEndedIterator<Item = &Fact> {
+        let records = self.all_pages().flat_map(|page| &page.records);
+        records.filter_map(|record| if let StepRecord::Fact(fact) = record { Some(fact) } else { None })
+    }
+
     /// The position from which on no fact is missing.
     pub fn complete_since(&self) -> RunPosition {
         self.complete_since
@@ -161,11 +167,20 @@ impl FactJournal {
         self.newest.truncate(self.newest.records.partition_point(|record| record.at().step <= step));
     }
 
-    /// Forgets everything; the next facts come after `from`.
-    pub(super) fn restart(&mut self, from: RunPosition) {
-        self.pages.clear();
-        self.newest.truncate(0);
-        self.newest.records.reserve(PAGE_SIZE);
-        self.complete_since = from;
+    /// An empty journal whose facts come after `from`.
+    pub(super) fn starting_at(from: RunPosition) -> Self {
+        let newest = JournalPage { records: Vec::with_capacity(PAGE_SIZE), ..JournalPage::default() };
+        Self { pages: VecDeque::new(), newest, complete_since: from }
+    }
+
+    /// A copy without the pages that end before `step`.
+    pub(super) fn since_step(&self, step: u64) -> Self {
+        let first = self.pages.partition_point(|page| page.begins_by(step)).saturating_sub(1);
+        let complete_since = if first == 0 { self.complete_since } else { self.pages[first].records[0].at() };
+        Self {
+            pages: self.pages.range(first..).cloned().collect(),
+            newest: self.newest.clone(),
+            complete_since,
+        }
     }
 }

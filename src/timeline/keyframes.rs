@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use super::run_state::RunState;
+use super::{journal::FactJournal, run_state::RunState};
 use crate::{
     base::{RunPosition, Seed, SimTime},
     scenario::Scenario,
@@ -24,8 +24,8 @@ pub(super) struct Keyframe {
 enum KeptState {
     /// Most runs never go back, so the start is built again on demand. The seeds: of the workload, of all other draws.
     Start(Arc<Scenario>, Seed, Seed),
-    /// Branches share it.
-    Copy(Arc<RunState>),
+    /// With the records of the last [`LOOKBACK`] steps. Branches share it.
+    Copy(Arc<(RunState, FactJournal)>),
 }
 
 #[derive(Debug, Clone)]
@@ -36,20 +36,24 @@ pub(super) struct Keyframes {
     next: u64,
 }
 
-/// The fewest steps between two keyframes; for a large state, half as many as it weighs.
+/// The fewest steps between two keyframes; for a large state, an eighth of its weight.
 pub(super) const INTERVAL: u64 = 1_024;
 /// At the end of the line keyframes are eight times as far apart, up to this number of steps: a first seek repeats them in 30 ms.
 pub(super) const MAX_INTERVAL: u64 = 60_000;
-const MAX_FRAMES: usize = 48;
-/// All frames together weigh at most this (some 25 MB), where that leaves [`MIN_FRAMES`].
+/// After a seek the journal reaches back at least this many steps.
+pub(super) const LOOKBACK: u64 = 2_048;
+const MAX_FRAMES: usize = 64;
+/// All frames together weigh at most this (some 25 MB), where that leaves [`MIN_FRAMES`]. While the playhead is in the
+/// past, they may weigh three times as much.
 const MAX_WEIGHT: u64 = 300_000;
 const MIN_FRAMES: usize = 3;
 
 impl Keyframe {
     #[inline(never)]
-    pub(super) fn new(state: RunState, cursor: usize) -> Self {
+    pub(super) fn new(state: RunState, journal: &FactJournal, cursor: usize) -> Self {
         let (at, weight) = (state.simulation.position(), state.weight());
-        Self { state: KeptState::Copy(Arc::new(state)), at, cursor, weight }
+        let journal = journal.since_step(at.step.saturating_sub(LOOKBACK));
+        Self { state: KeptState::Copy(Arc::new((state, journal))), at, cursor, weight }
     }
 
     pub(super) fn start(scenario: Arc<Scenario>, seed: Seed, luck: Seed) -> Self {
@@ -62,15 +66,20 @@ impl Keyframe {
             KeptState::Start(scenario, seed, luck) => {
                 RunState::new(Simulation::with_luck(Arc::clone(scenario), *seed, *luck))
             }
-            KeptState::Copy(state) => RunState::clone(state),
+            KeptState::Copy(copy) => copy.0.clone(),
         }
+    }
+
+    /// The records that led to it.
+    pub(super) fn journal(&self) -> Option<&FactJournal> {
+        if let KeptState::Copy(copy) = &self.state { Some(&copy.1) } else { None }
     }
 
     /// The number of partitions before it, healed ones included.
     pub(super) fn created_partitions(&self) -> u32 {
         match &self.state {
             KeptState::Start(..) => 0,
-            KeptState::Copy(state) => state.simulation.partitions().created_count(),
+            KeptState::Copy(copy) => copy.0.simulation.partitions().created_count(),
         }
     }
 
@@ -95,7 +104,7 @@ impl Keyframes {
     fn is_due(&mut self, state: &RunState, end: u64) -> bool {
         let (step, weight) = (state.simulation.position().step, state.weight());
         let sparse = if step < end { 0 } else { MAX_INTERVAL.min(4 * weight) };
-        let (interval, before) = (sparse.max(weight / 2).max(INTERVAL), self.index_at_step(step));
+        let (interval, before) = (sparse.max(weight / 8).max(INTERVAL), self.index_at_step(step));
         self.next = self.frames[before].step() + interval;
         if let Some(after) =
             self.frames.get(before + 1).filter(|after| after.step() < self.next.max(step) + interval / 2)
@@ -111,16 +120,21 @@ impl Keyframes {
         &self.frames[index]
     }
 
-    /// Adds a frame at the playhead.
-    pub(super) fn insert(&mut self, frame: Keyframe) {
+    /// For a line that nobody will seek in.
+    pub(super) fn add_no_more(&mut self) {
+        self.next = u64::MAX;
+    }
+
+    /// Adds a frame at the playhead. `end` is the last step of the line.
+    pub(super) fn insert(&mut self, frame: Keyframe, end: u64) {
         let playhead = frame.step();
         self.next = playhead + INTERVAL;
         let before = self.index_at_step(playhead);
         if self.frames[before].step() < playhead {
             self.frames.insert(before + 1, frame);
         }
-        while self.frames.len() > MAX_FRAMES || (self.frames.len() > MIN_FRAMES && self.weight() > MAX_WEIGHT)
-        {
+        let limit = if playhead < end { 3 * MAX_WEIGHT } else { MAX_WEIGHT };
+        while self.frames.len() > MAX_FRAMES || (self.frames.len() > MIN_FRAMES && self.weight() > limit) {
             self.thin(playhead);
         }
     }
@@ -184,12 +198,13 @@ mod tests {
     #[test]
     fn gaps_stay_small_for_their_age() {
         let mut simulation = Simulation::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
-        let mut frames = Keyframes::new(Keyframe::new(RunState::new(simulation.clone()), 0));
+        let journal = FactJournal::default();
+        let mut frames = Keyframes::new(Keyframe::new(RunState::new(simulation.clone()), &journal, 0));
         for offset in 0..200_000 {
             simulation.apply(&Command::Skew { node: NodeId(0), offset }, &mut Vec::new()).unwrap();
             let state = RunState::new(simulation.clone());
             if frames.should_keep(&state, 0) {
-                frames.insert(Keyframe::new(state, 0));
+                frames.insert(Keyframe::new(state, &journal, 0), 0);
             }
         }
         assert!(frames.frames.len() <= MAX_FRAMES);

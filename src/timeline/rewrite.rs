@@ -128,7 +128,7 @@ impl Timeline {
         keyframes.truncate_after(parted);
         let beginning = Self::from_keyframe(self.seed, keyframes.get(0).clone());
         let mut line = Self { journal: self.journal.clone(), keyframes, ..beginning };
-        line.load(line.keyframes.index_at_step(parted), (self.position().step, parted));
+        line.load(line.keyframes.index_at_step(parted), self.position().step);
         (line.log, line.end) = (log[..line.cursor].to_vec(), line.position());
         TimelineRewrite { began: line.position().at, line, log, to, kind }
     }

@@ -1,7 +1,8 @@
 //! Moves the playhead.
 
 use super::{
-    command_log::{CannotTravel, MAX_SEEK_REPLAY, Timeline},
+    command_log::{CannotTravel, Timeline},
+    journal::FactJournal,
     keyframes::{INTERVAL, MAX_INTERVAL},
 };
 use crate::{
@@ -43,7 +44,7 @@ impl Timeline {
             && let Some(frame) = frames.next()
         {
             // The journal has no visible step: search the earlier keyframes, the latest first.
-            self.load_without_journal(frame);
+            self.load(frame, self.position().step);
             let start = self.position();
             last = self.find_last_visible(end);
             end = start;
@@ -87,11 +88,11 @@ impl Timeline {
     /// Moves towards `to` and subtracts the steps that this takes from `steps`. True once it is there.
     pub fn seek_within(&mut self, to: RunPosition, steps: &mut usize) -> bool {
         let frame = self.keyframes.index_at_step(to.step);
-        if to < self.position() || self.is_far(to.step) {
-            self.load(frame, (self.position().step, to.step));
+        if to < self.position() || self.is_far(frame) {
+            self.load(frame, self.position().step);
         }
         let near =
-            Some(to.step.saturating_sub(NEAR_STEPS)).filter(|near| *near > self.position().step + INTERVAL);
+            Some(to.step.saturating_sub(NEAR_STEPS)).filter(|near| *near > self.position().step + NEAR_STEPS);
         while self.position().step < to.step {
             if *steps == 0 {
                 return false;
@@ -117,16 +118,11 @@ impl Timeline {
     /// Like [`Self::seek_within`].
     pub fn seek_time_within(&mut self, time: SimTime, steps: &mut usize) -> bool {
         let frame = self.keyframes.index_at_time(time);
-        let start = self.keyframes.get(frame).step();
-        if time < self.position().at || self.is_far(start) {
-            // The step of the target is unknown as yet. Mostly it lies far enough after the keyframe.
-            self.load(frame, (self.position().step, start + INTERVAL));
+        if time < self.position().at || self.is_far(frame) {
+            self.load(frame, self.position().step);
         }
-        self.run_within(time, steps);
-        let step = self.position().step;
-        if *steps > 0 && frame > 0 && self.journal.complete_since().step == start && step < start + INTERVAL {
-            self.load_without_journal(self.keyframe_with_lookback(step));
-            self.run_within(time, steps);
+        while *steps > 0 && self.step_within(time) {
+            *steps -= 1;
         }
         if *steps > 0 {
             self.rest_until(time);
@@ -134,70 +130,56 @@ impl Timeline {
         *steps > 0
     }
 
-    /// Performs the steps due by `time`, at most `steps`, and subtracts them.
-    fn run_within(&mut self, time: SimTime, steps: &mut usize) {
-        while *steps > 0 && self.step_within(time) {
-            *steps -= 1;
-        }
-    }
-
     /// Replays the line between two times, at most `steps` steps and not beyond its end: the journal of the result has all
     /// facts of that period, before and after the playhead. `None` if this timeline's own journal has them.
     pub fn replay(&self, from: SimTime, to: SimTime, steps: u64) -> Option<Self> {
         let since = self.journal.complete_since();
-        if !self.is_in_past() && (since.step == 0 || since.at < from) {
+        let has_past = since.step == 0 || since.at < from;
+        if has_past && !self.is_in_past() {
             return None;
         }
-        let frame = self.keyframes.get(self.keyframes.index_at_time(from)).clone();
-        let latest_start = frame.step() + MAX_INTERVAL;
-        let Self { end, generation, .. } = *self;
-        let log = self.log.clone();
-        let mut replay = Self { log, end, generation, ..Self::from_keyframe(self.seed, frame) };
-        let end = to.min(self.end.at);
-        while replay.position().step < latest_start.min(self.end.step) && replay.step_within(from.min(end)) {}
-        let start = replay.position().step;
-        while replay.position().step < (start + steps).min(self.end.step) && replay.step_within(end) {}
-        if replay.position().step < start + steps {
-            replay.rest_until(end);
+        let frame = self.keyframes.index_at_time(from);
+        let (first, end) = (self.keyframes.get(frame).step(), to.min(self.end.at));
+        let mut replay = self.copy(None);
+        // Mostly only the steps after the playhead are missing.
+        if !(has_past && self.position().at <= end && replay.repeat_until(end, first + steps)) {
+            replay.load(frame, replay.position().step);
+            replay.repeat_until(from.min(end), first + MAX_INTERVAL);
+            if !replay.repeat_until(end, replay.position().step + steps) {
+                return Some(replay);
+            }
         }
+        replay.rest_until(end);
         Some(replay)
     }
 
-    /// The keyframe to start from when the journal is empty: the steps from there to `to` fill it.
-    fn keyframe_with_lookback(&self, to: u64) -> usize {
-        self.keyframes.index_at_step(to.saturating_sub(INTERVAL))
+    /// Performs the steps of the line that are due by `time`. False if that reaches the step `limit`.
+    fn repeat_until(&mut self, time: SimTime, limit: u64) -> bool {
+        self.keyframes.add_no_more();
+        while self.position().step < limit.min(self.end.step) && self.step_within(time) {}
+        self.position().step < limit
     }
 
-    /// True if a keyframe leads to this step sooner than running on does.
-    fn is_far(&self, to: u64) -> bool {
-        self.keyframes.get(self.keyframe_with_lookback(to)).step() > self.position().step + MAX_SEEK_REPLAY
+    /// True if loading this keyframe is quicker than running on to it.
+    fn is_far(&self, frame: usize) -> bool {
+        self.keyframes.get(frame).step() > self.position().step + INTERVAL
     }
 
-    /// Moves the playhead to a keyframe on the way to the step `to`. The journal is complete up to `journal_end`. If that
-    /// is before the keyframe, it is restarted, so that it never has a gap.
-    pub(super) fn load(&mut self, index: usize, (journal_end, to): (u64, u64)) {
-        let step = self.keyframes.get(index).step();
-        self.journal.truncate_after(step);
-        if self.journal.is_empty() || journal_end < step {
-            self.load_without_journal(self.keyframe_with_lookback(to));
-        } else {
-            self.load_state(index);
-        }
-    }
-
-    /// Moves the playhead to a keyframe and empties the journal.
-    fn load_without_journal(&mut self, index: usize) {
-        self.load_state(index);
-        self.journal.restart(self.position());
-    }
-
-    fn load_state(&mut self, index: usize) {
+    /// Moves the playhead to a keyframe. The journal is complete up to the step `journal_end`. It stays if it reaches
+    /// further back than the keyframe's own, without a gap.
+    pub(super) fn load(&mut self, index: usize, journal_end: u64) {
         if self.position().step == self.end.step {
             self.anomalies_at_end = Some(self.live.ledger.anomalies().clone());
         }
         let frame = self.keyframes.resume_at(index);
         *self.live = frame.restore();
         self.cursor = frame.cursor;
+        let (own, step) = (self.journal.complete_since(), frame.step());
+        match frame.journal() {
+            Some(kept) if journal_end < step || kept.complete_since() < own => self.journal = kept.clone(),
+            Some(_) => self.journal.truncate_after(step),
+            None => self.journal = FactJournal::starting_at(frame.at),
+        }
     }
 }
 

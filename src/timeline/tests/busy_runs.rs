@@ -10,7 +10,7 @@ use crate::{
     sim::{Simulation, StepRecord},
     timeline::{
         CommandSource, KnowledgeReplay, RunState, Timeline,
-        keyframes::{INTERVAL, MAX_INTERVAL},
+        keyframes::{LOOKBACK, MAX_INTERVAL},
     },
 };
 
@@ -110,7 +110,7 @@ fn a_seek_to_a_time_has_the_facts_of_the_steps_before_it() {
         // Far apart, so that the journal begins anew.
         timeline.seek_time(SimTime(end / 200 * (round + round % 2 * 140)));
         let (since, here) = (timeline.journal().complete_since().step, timeline.position().step);
-        assert!(since == 0 || since + INTERVAL <= here, "facts since step {since} at step {here}");
+        assert!(since == 0 || since + LOOKBACK <= here, "facts since step {since} at step {here}");
     }
 }
 
