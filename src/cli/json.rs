@@ -14,7 +14,7 @@ use crate::{
     lab::{self, RunReport, Timeline},
     protocol::{
         CoordinatorAction, Liveness,
-        primary::{DiscardReason, PromotionCause, ReplicationEvent, Resync},
+        primary::{ReplicationEvent, Resync},
         sql::SqlEvent,
     },
     scenario::Scenario,
@@ -187,7 +187,7 @@ fn fact_json(timeline: &Timeline, fact: &Fact) -> Value {
         }
         EventKind::Discarded { node, key, write, why, instead, .. } => json!({
             "fact": "discarded", "at": replica(node), "key": key_name(key), "write": id(write),
-            "why": discard_reason(*why), "instead": instead.as_ref().map(id),
+            "why": why, "instead": instead.as_ref().map(id),
         }),
         EventKind::Replication { node, news } => {
             merged(replication_event(*news, replica), json!({"at": replica(node)}))
@@ -268,14 +268,6 @@ fn outcome_json(outcome: &OperationOutcome) -> Value {
     line
 }
 
-fn discard_reason(why: DiscardReason) -> &'static str {
-    match why {
-        DiscardReason::Resynced => "resynced",
-        DiscardReason::RolledBack => "rolled_back",
-        DiscardReason::Crashed => "crashed",
-    }
-}
-
 fn versions(held: &KeyState) -> Vec<Value> {
     held.versions()
         .iter()
@@ -302,13 +294,6 @@ fn update_argument(update: &CrdtUpdate) -> Value {
 fn replication_event<'a>(event: ReplicationEvent, name: impl Fn(&NodeId) -> &'a str) -> Value {
     match event {
         ReplicationEvent::BecamePrimary { term, replid, offset, how } => {
-            let how = match how {
-                PromotionCause::Promoted => "promoted",
-                PromotionCause::FailedOver => "failed_over",
-                PromotionCause::TookOver => "took_over",
-                PromotionCause::Elected => "elected",
-                PromotionCause::Restarted => "restarted",
-            };
             json!({"fact": "became_primary", "term": term, "replid": replid.to_string(), "offset": offset, "how": how})
         }
         ReplicationEvent::BecameReplica { of, term } => {

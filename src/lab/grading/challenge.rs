@@ -13,6 +13,7 @@ use crate::{
         step_parts::step_command,
     },
     scenario::{Goal, Scenario, ScriptStep, StepAction},
+    terminal::choices::choices,
 };
 
 use super::submission::{SubmissionProblem, SubmissionReader};
@@ -28,13 +29,14 @@ pub struct Challenge {
     reader: SubmissionReader,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum GradeResult {
-    Pass,
-    /// The steps keep to the rules, but are too many or miss the goal.
-    Fail,
-    /// The file is no valid submission, or tries to change the challenge.
-    Refused,
+choices! {
+    pub enum GradeResult {
+        Pass "pass",
+        /// The steps keep to the rules, but are too many or miss the goal.
+        Fail "fail",
+        /// The file is no valid submission, or tries to change the challenge.
+        Refused "refused",
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,18 +48,6 @@ pub struct SubmissionGrade {
     pub line: Option<usize>,
     /// Empty for a pass. It may quote the submission, control characters included.
     pub reason: String,
-}
-
-impl GradeResult {
-    pub const ALL: [Self; 3] = [Self::Pass, Self::Fail, Self::Refused];
-
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Pass => "pass",
-            Self::Fail => "fail",
-            Self::Refused => "refused",
-        }
-    }
 }
 
 impl SubmissionGrade {

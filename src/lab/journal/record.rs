@@ -13,6 +13,7 @@ use super::json_patch::{self, JsonChange};
 use crate::{
     base::{RunPosition, Seed, SimDuration},
     scenario::{Scenario, ScriptStep, StepAction, StepTiming, file::to_inline_yaml},
+    terminal::choices::choices,
     timeline::LoggedCommand,
 };
 
@@ -42,17 +43,18 @@ pub(super) struct JournalHeader {
     seed: u64,
 }
 
-/// The parts of a session beside its commands.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum StatePart {
-    /// The steps that the script has performed.
-    Story,
-    /// Participants, their secrets and their votes.
-    Class,
-    /// The course and the votes by hand.
-    Screen,
-    /// The address and the access codes.
-    Server,
+choices! {
+    /// The parts of a session beside its commands.
+    pub enum StatePart {
+        /// The steps that the script has performed.
+        Story "story",
+        /// Participants, their secrets and their votes.
+        Class "class",
+        /// The course and the votes by hand.
+        Screen "screen",
+        /// The address and the access codes.
+        Server "server",
+    }
 }
 
 /// The contents of a journal.
@@ -80,17 +82,6 @@ pub enum JournalReadError {
     OtherVersion(String),
     #[error("its preset is not valid: {0}")]
     InvalidPreset(String),
-}
-
-impl StatePart {
-    pub(super) fn name(self) -> &'static str {
-        match self {
-            Self::Story => "story",
-            Self::Class => "class",
-            Self::Screen => "screen",
-            Self::Server => "server",
-        }
-    }
 }
 
 impl JournalRecord {

@@ -1,34 +1,21 @@
 //! The faults that a search may use.
 
 use crate::action::{Command, NodeFault};
+use crate::terminal::choices::choices;
 
-/// A fault, together with the command that ends it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum FaultKind {
-    Partition,
-    Crash,
-    Freeze,
-    Skew,
-    Promote,
-    Destroy,
+choices! {
+    /// A fault, together with the command that ends it. It has the name of its step in presets.
+    pub enum FaultKind {
+        Partition "partition",
+        Crash "crash",
+        Freeze "freeze",
+        Skew "skew",
+        Promote "promote",
+        Destroy "destroy",
+    }
 }
 
 impl FaultKind {
-    pub const ALL: [Self; 6] =
-        [Self::Partition, Self::Crash, Self::Freeze, Self::Skew, Self::Promote, Self::Destroy];
-
-    /// The name of its step in presets.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Partition => "partition",
-            Self::Crash => "crash",
-            Self::Freeze => "freeze",
-            Self::Skew => "skew",
-            Self::Promote => "promote",
-            Self::Destroy => "destroy",
-        }
-    }
-
     pub(super) fn severity(self) -> FaultSeverity {
         match self {
             Self::Partition | Self::Crash | Self::Freeze | Self::Skew => FaultSeverity::Ordinary,

@@ -1,5 +1,7 @@
 //! Events in a replica set, as facts report them, and the roles and connections of its members.
 
+use serde::Serialize;
+
 use crate::{
     base::{NodeId, SimDuration},
     protocol::sql::SqlEvent,
@@ -39,7 +41,8 @@ pub enum ReplicationEvent {
 }
 
 /// How a member became primary.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
 pub enum PromotionCause {
     /// An administrator promoted it.
     Promoted,
@@ -63,7 +66,8 @@ pub enum Resync {
 }
 
 /// Why a member discarded a write.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
 pub enum DiscardReason {
     /// The log of its primary lacks the write (a full resynchronisation).
     Resynced,
