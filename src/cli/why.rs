@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{
     action::Command,
-    base::{Seed, WriteId},
+    base::{OperationId, Seed, WriteId},
     check::{Anomaly, AnomalyKind},
     export::find_key,
     lab::{
@@ -47,7 +47,12 @@ pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunAr
     }
     let question = parse_question(&mut timeline, what);
     let question = question.map_err(|problem| format!("error: --why {}: {problem}", quoted(what)))?;
-    let (sentences, findings) = answer(&timeline, &question);
+    let WhyQuestion { mut sentences, subject, read } = question;
+    let mut findings = DiagnosisResult::default();
+    if let Some(subject) = subject {
+        findings = Diagnosis::new(&timeline, &subject).finish();
+        sentences.extend(Narrator { timeline: &timeline }.explanation(&subject, read, &findings).lines);
+    }
     if args.json {
         return write_output(&format!("{}\n", to_json(what, &timeline, &findings, &sentences)), None);
     }
@@ -60,29 +65,12 @@ pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunAr
     Ok(0)
 }
 
-enum WhyQuestion {
-    Subject(DiagnosisSubject),
-    Read(ToldRead),
-    /// A write that is not lost.
-    Write(WriteHistory),
-}
-
-fn answer(timeline: &Timeline, question: &WhyQuestion) -> (Vec<String>, DiagnosisResult) {
-    let (narrator, names) = (Narrator { timeline }, timeline.simulation().names());
-    let (mut sentences, subject) = match question {
-        WhyQuestion::Subject(subject) => (Vec::new(), Some(subject.clone())),
-        WhyQuestion::Read(read) => (Vec::new(), Some(read.subject(timeline))),
-        WhyQuestion::Write(WriteHistory { version, findings, subject }) => {
-            (findings.iter().map(|finding| finding.text(version, &names)).collect(), subject.clone())
-        }
-    };
-    let Some(subject) = subject else { return (sentences, DiagnosisResult::default()) };
-    let findings = Diagnosis::new(timeline, &subject).finish();
-    sentences.extend(match question {
-        WhyQuestion::Read(read) => narrator.read_explanation(read, &subject, &findings).lines,
-        WhyQuestion::Subject(_) | WhyQuestion::Write(_) => narrator.explanation(&subject, &findings).lines,
-    });
-    (sentences, findings)
+#[derive(Default)]
+struct WhyQuestion {
+    /// What is known without experiments: the history of a write that is not lost.
+    sentences: Vec<String>,
+    subject: Option<DiagnosisSubject>,
+    read: Option<OperationId>,
 }
 
 /// The question that `what` asks. The playhead goes to the moment of a read or of a loss.
@@ -92,12 +80,13 @@ fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, St
             return Err("nothing has been read by then\nhelp: --at chooses a later time".into());
         };
         timeline.seek(read.at);
-        return Ok(WhyQuestion::Read(ToldRead { op: read.op, node: read.node, key: read.key }));
+        let subject = Some(ToldRead { op: read.op, node: read.node, key: read.key }.subject(timeline));
+        return Ok(WhyQuestion { subject, read: Some(read.op), ..WhyQuestion::default() });
     }
-    match what.strip_prefix('w').and_then(|number| number.parse().ok()).map(WriteId) {
-        Some(write) => write_question(timeline, write),
-        None => parse_replica(timeline.simulation(), what).map(WhyQuestion::Subject),
+    if let Some(write) = what.strip_prefix('w').and_then(|number| number.parse().ok()) {
+        return write_question(timeline, WriteId(write));
     }
+    Ok(WhyQuestion { subject: Some(parse_replica(timeline.simulation(), what)?), ..WhyQuestion::default() })
 }
 
 fn parse_replica(simulation: &Simulation, what: &str) -> Result<DiagnosisSubject, String> {
@@ -122,10 +111,13 @@ fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion
     let loss = timeline.ledger().anomalies().iter().rev().find(is_loss).cloned();
     if let Some(loss) = loss {
         timeline.seek(loss.at);
-        return Ok(WhyQuestion::Subject(DiagnosisSubject::Anomaly(loss)));
+        return Ok(WhyQuestion { subject: Some(DiagnosisSubject::Anomaly(loss)), ..WhyQuestion::default() });
     }
     let unknown = "no such write is remembered by then\nhelp: `laggard run PRESET` names them all";
-    WriteHistory::of(timeline, write).map(WhyQuestion::Write).ok_or_else(|| unknown.into())
+    let WriteHistory { version, findings, subject } = WriteHistory::of(timeline, write).ok_or(unknown)?;
+    let names = timeline.simulation().names();
+    let sentences = findings.iter().map(|finding| finding.text(&version, &names)).collect();
+    Ok(WhyQuestion { sentences, subject, read: None })
 }
 
 fn to_json(what: &str, timeline: &Timeline, findings: &DiagnosisResult, sentences: &[String]) -> Value {

@@ -21,10 +21,9 @@ use super::{
         ChangeResult, DeliveryPreviews, DiagnosisResult, DiagnosisSubject, RepairPlan, TestedChange, effect,
     },
     freshness::{VersionConflict, find_conflicts},
-    narrate::{EventCategory, EventLine, Narrator},
+    narrate::{EventCategory, Narrator},
     notification::StatusMessage,
     saved::as_step,
-    told_read::ToldRead,
 };
 
 /// Messages whose delivery is tried for a preview.
@@ -53,22 +52,27 @@ pub(super) fn preview_deliveries(timeline: &Timeline, focus: KeyId) -> DeliveryP
 
 impl Narrator<'_> {
     /// Why it is so, what will repair it and what would have prevented it, as far as the experiments have come.
-    pub fn explanation(self, subject: &DiagnosisSubject, findings: &DiagnosisResult) -> Explanation {
-        let story =
-            |node: NodeId, key: KeyId| explain(node, key, self.timeline.simulation(), self.timeline.ledger());
-        let mut lines = match subject {
-            DiagnosisSubject::Replica(node, key) => self.staleness_lines(&story(*node, *key)),
+    /// A question about a `read` begins with that read.
+    pub fn explanation(
+        self,
+        subject: &DiagnosisSubject,
+        read: Option<OperationId>,
+        findings: &DiagnosisResult,
+    ) -> Explanation {
+        let story = |node, key| explain(node, key, self.timeline.simulation(), self.timeline.ledger());
+        let mut lines = read.and_then(|read| self.read_lines(read, subject)).unwrap_or_default();
+        match subject {
+            DiagnosisSubject::Replica(node, key) => lines.extend(self.staleness_lines(&story(*node, *key))),
             DiagnosisSubject::Anomaly(anomaly) => {
-                let mut lines = vec![format!("{}.", anomaly.told())];
+                lines.push(format!("{}.", anomaly.told()));
                 let story = story(anomaly.node, anomaly.key);
                 if story.staleness.is_some() {
                     lines.extend(self.staleness_lines(&story));
                 }
-                lines
             }
             // The history of the write tells it.
-            DiagnosisSubject::Overwrite(_) => Vec::new(),
-        };
+            DiagnosisSubject::Overwrite(_) => {}
+        }
         let names = self.timeline.simulation().names();
         lines.extend(findings.repair.as_ref().map(|repair| repair_text(repair, &names)));
         let tried: Vec<_> = findings.tried.iter().map(|it| (&*it.change.description, it.result)).collect();
@@ -77,32 +81,17 @@ impl Narrator<'_> {
         let prevented = |tried: &&TestedChange| matches!(tried.result, ChangeResult::Prevented(_));
         let preventions = findings.tried.iter().filter(prevented).map(|tried| tried.change.clone()).collect();
         let is_about_anomaly = matches!(subject, DiagnosisSubject::Anomaly(_));
-        Explanation { lines, preventions, cures: findings.cures.clone(), read: None, is_about_anomaly }
+        Explanation { lines, preventions, cures: findings.cures.clone(), read, is_about_anomaly }
     }
 
-    /// The same about a read. It begins with the read, unless the subject is the read's own anomaly.
-    pub fn read_explanation(
-        self,
-        read: &ToldRead,
-        subject: &DiagnosisSubject,
-        findings: &DiagnosisResult,
-    ) -> Explanation {
-        let mut explanation = Explanation { read: Some(read.op), ..self.explanation(subject, findings) };
-        let is_own = matches!(subject, DiagnosisSubject::Anomaly(anomaly) if anomaly.op == Some(read.op));
-        if !is_own && let Some(line) = self.answer_line(read.op) {
-            let verdict = (line.category == EventCategory::Read).then(|| FRESH_READ.to_owned());
-            let opening = std::iter::once(read_text(&line.text, line.at.at)).chain(verdict);
-            explanation.lines = opening.chain(explanation.lines).collect();
-        }
-        explanation
-    }
-
-    /// `None` once the journal or the ledger has forgotten the answer.
-    fn answer_line(self, op: OperationId) -> Option<EventLine> {
-        self.timeline.ledger().answered(op)?;
-        let is_answer =
-            |fact: &&Fact| matches!(fact.kind, EventKind::Answered { op: other, .. } if other == op);
-        self.line(self.timeline.journal().facts().rev().find(is_answer)?)
+    /// The answer to a read. `None` if the subject is the read's own anomaly, or once the run has forgotten the answer.
+    fn read_lines(self, read: OperationId, subject: &DiagnosisSubject) -> Option<Vec<String>> {
+        let is_own = matches!(subject, DiagnosisSubject::Anomaly(anomaly) if anomaly.op == Some(read));
+        self.timeline.ledger().answered(read).filter(|_| !is_own)?;
+        let is_answer = |fact: &&Fact| matches!(fact.kind, EventKind::Answered { op, .. } if op == read);
+        let line = self.line(self.timeline.journal().facts().rev().find(is_answer)?)?;
+        let verdict = (line.category == EventCategory::Read).then(|| FRESH_READ.to_owned());
+        Some(std::iter::once(read_text(&line.text, line.at.at)).chain(verdict).collect())
     }
 
     /// How a replica stands, then where the copies of the writes are that it misses.
@@ -164,8 +153,7 @@ impl Narrator<'_> {
     pub(super) fn endless_wait_text(self, helps: &[Command]) -> String {
         let (simulation, ledger) = (self.timeline.simulation(), self.timeline.ledger());
         let (names, now) = (simulation.names(), self.timeline.position().at);
-        let keys = (0..simulation.keys().len()).map(KeyId::at);
-        let copies = keys.flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
+        let copies = simulation.key_ids().flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
         let missing = copies.map(|(node, key)| explain(node, key, simulation, ledger)).find_map(|story| {
             let text = missing_write_text(story.node, story.traces.first()?, now, &names);
             Some((names.node(story.node), text))
@@ -206,7 +194,7 @@ script:
         let timeline = lab::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         let subject = DiagnosisSubject::Replica(NodeId(node), KeyId(0));
         let findings = Diagnosis::new(&timeline, &subject).finish();
-        Narrator { timeline: &timeline }.explanation(&subject, &findings).lines.join(" ")
+        Narrator { timeline: &timeline }.explanation(&subject, None, &findings).lines.join(" ")
     }
 
     #[test]
@@ -230,7 +218,7 @@ script:
         let told = |node| {
             let subject = DiagnosisSubject::Replica(node, KeyId(0));
             let findings = Diagnosis::new(&timeline, &subject).finish();
-            Narrator { timeline: &timeline }.explanation(&subject, &findings).lines.join(" ")
+            Narrator { timeline: &timeline }.explanation(&subject, None, &findings).lines.join(" ")
         };
         let stories = [0, 1, 2].map(|node| told(NodeId(node)));
         let without = stories.iter().filter(|story| story.contains("keeps no copy of x; its replicas are "));

@@ -113,10 +113,8 @@ impl ActiveDiagnoses {
         let known = self.subject.as_ref().filter(|(_, about, _)| *about == subject);
         let untried = DiagnosisResult::default();
         let findings = known.map_or(&untried, |(.., diagnosis)| diagnosis.findings());
-        let mut explanation = match self.explained_read() {
-            Some(read) => Narrator { timeline }.read_explanation(&read, &subject, findings),
-            None => Narrator { timeline }.explanation(&subject, findings),
-        };
+        let read = self.explained_read().map(|read| read.op);
+        let mut explanation = Narrator { timeline }.explanation(&subject, read, findings);
         if self.subject.is_none() {
             explanation.lines.push("Press Space to pause. Then I try what would help.".into());
         }
