@@ -16,5 +16,4 @@ mod shrink;
 
 pub use cluster::without_script;
 pub use fault_kind::FaultKind;
-pub use finder::{ScriptSearch, SearchOptions, SearchOutcome};
-pub use found_preset::FoundPreset;
+pub use finder::{FoundPreset, ScriptSearch, SearchOptions, SearchOutcome};

@@ -20,11 +20,9 @@ use crate::{
 use super::{
     cluster::{PresetSections, at_least_two_keys, parse},
     fault_kind::{FaultKind, FaultSeverity},
-    found_preset::{FoundPreset, PresetWriter},
     generator::{MAX_COMMANDS, ScheduleGenerator},
     goal::SearchGoal,
     schedule::{PlayResult, Schedule},
-    shrink::ScheduleShrinker,
 };
 
 /// The first runs have no faults: this many, or a quarter of all if that is less.
@@ -55,13 +53,28 @@ pub enum SearchOutcome {
     NotFound { cut_off: u64 },
 }
 
+/// A preset whose script reaches the goal.
+#[derive(Debug)]
+pub struct FoundPreset {
+    /// The whole file, without a comment about its origin.
+    pub text: String,
+    /// The commands and pauses, each as its line of YAML without the dash.
+    pub steps: Vec<String>,
+    /// The number of steps that are no pauses.
+    pub commands: usize,
+    /// What went wrong; the script says it at its end.
+    pub sentence: String,
+}
+
 /// A search for a script that reaches a goal.
 #[derive(Debug)]
 pub struct ScriptSearch {
-    original: Arc<Scenario>,
-    cluster: Arc<Scenario>,
-    goal: SearchGoal,
-    generator: ScheduleGenerator,
+    /// The user's preset.
+    pub(super) original: Arc<Scenario>,
+    /// The same with two clients and two keys.
+    pub(super) cluster: Arc<Scenario>,
+    pub(super) goal: SearchGoal,
+    pub(super) generator: ScheduleGenerator,
     options: SearchOptions,
 }
 
@@ -124,28 +137,24 @@ impl ScriptSearch {
     pub fn run(&self, on_progress: &(dyn Fn(u64) + Sync)) -> Result<SearchOutcome, String> {
         let (runs, faults) = (self.options.runs, self.options.faults.clone());
         let round = SearchRound { number: 0, runs, faults, commands: COMMANDS };
-        match self.first_success(&round, on_progress) {
+        Ok(match self.first_success(&round, on_progress) {
             Ok((run, schedule)) => {
-                let writer =
-                    PresetWriter { original: &self.original, cluster: &self.cluster, goal: &self.goal };
-                Ok(SearchOutcome::Found { run: run + 1, preset: writer.write(&self.simplest(schedule))? })
+                SearchOutcome::Found { run: run + 1, preset: self.write_preset(&self.simplest(schedule))? }
             }
-            Err(cut_off) => Ok(SearchOutcome::NotFound { cut_off }),
-        }
+            Err(cut_off) => SearchOutcome::NotFound { cut_off },
+        })
     }
 
     /// Shrinking keeps the cause of an anomaly. New searches look for other causes: short ones, milder ones, shorter ones.
     fn simplest(&self, schedule: Schedule) -> Schedule {
-        let shrinker =
-            ScheduleShrinker { cluster: &self.cluster, goal: &self.goal, generator: &self.generator };
         let mut number = 0;
         let mut search = |severity: FaultSeverity, commands: RangeInclusive<usize>, runs: u64| {
             number += 1;
             let faults = self.faults().iter().copied().filter(|fault| fault.severity() <= severity).collect();
             let round = SearchRound { number, runs: runs.min(self.options.runs), faults, commands };
-            self.first_success(&round, &|_| ()).ok().map(|(_, schedule)| shrinker.shrink(schedule))
+            self.first_success(&round, &|_| ()).ok().map(|(_, schedule)| self.shrink(schedule))
         };
-        let mut best = shrinker.shrink(schedule);
+        let mut best = self.shrink(schedule);
         if best.commands().count() > *SHORT_SCRIPTS.end() {
             best = search(FaultSeverity::LostDisk, SHORT_SCRIPTS, 4 * SIMPLIFYING_RUNS).unwrap_or(best);
         }

@@ -5,41 +5,20 @@ use std::sync::Arc;
 use crate::{
     action::Command,
     lab::{headless, saved::as_step},
-    scenario::{Scenario, file::to_inline_yaml},
+    scenario::file::to_inline_yaml,
 };
 
 use super::{
     cluster::{PresetSections, parse},
-    goal::SearchGoal,
+    finder::{FoundPreset, ScriptSearch},
     schedule::{PlayResult, Schedule, ScheduleStep},
 };
 
-/// A preset whose script reaches the goal.
-#[derive(Debug)]
-pub struct FoundPreset {
-    /// The whole file, without a comment about its origin.
-    pub text: String,
-    /// The commands and pauses, each as its line of YAML without the dash.
-    pub steps: Vec<String>,
-    /// The number of steps that are no pauses.
-    pub commands: usize,
-    /// What went wrong; the script says it at its end.
-    pub sentence: String,
-}
-
-pub(super) struct PresetWriter<'a> {
-    /// The user's preset.
-    pub(super) original: &'a Scenario,
-    /// The same with two clients and two keys.
-    pub(super) cluster: &'a Arc<Scenario>,
-    pub(super) goal: &'a SearchGoal,
-}
-
-impl PresetWriter<'_> {
+impl ScriptSearch {
     /// Leaves out the added client and the unused keys, if the run shows the same without them.
-    pub(super) fn write(&self, schedule: &Schedule) -> Result<FoundPreset, String> {
+    pub(super) fn write_preset(&self, schedule: &Schedule) -> Result<FoundPreset, String> {
         let failure = || "the search reached the goal, but a preset does not repeat that run".to_owned();
-        let PlayResult::Reached(_, reached) = schedule.play(self.cluster, self.goal) else {
+        let PlayResult::Reached(_, reached) = schedule.play(&self.cluster, &self.goal) else {
             return Err(failure());
         };
         let steps: Option<Vec<String>> = schedule.steps.iter().map(|step| self.line(step)).collect();
@@ -53,8 +32,8 @@ impl PresetWriter<'_> {
         // Some goals hold only for a moment.
         let lasting = claim.filter(|_| !self.goal.is_split_brain());
         let endings = [lasting.map(|claim| format!("\nexpect:\n  - {claim}\n")), Some(String::new())];
-        let own = PresetSections::of(self.original)?;
-        for sections in [&own, &own.with_two_clients(self.original)] {
+        let own = PresetSections::of(&self.original)?;
+        for sections in [&own, &own.with_two_clients(&self.original)] {
             for keys in [&self.used_keys(schedule), &self.cluster.keys] {
                 let start = format!("{head}\n{}\nscript:\n{script}", sections.text(keys));
                 let mut texts = endings.iter().flatten().map(|ending| format!("{start}{ending}"));
@@ -75,7 +54,7 @@ impl PresetWriter<'_> {
     fn line(&self, step: &ScheduleStep) -> Option<String> {
         match step {
             ScheduleStep::Pause(span) => Some(format!("pause: {}", to_inline_yaml(span))),
-            ScheduleStep::Do(command) => as_step(self.cluster, command),
+            ScheduleStep::Do(command) => as_step(&self.cluster, command),
         }
     }
 

@@ -1,19 +1,16 @@
 //! Makes a schedule simpler, one change at a time, as long as it reaches the goal.
 
-use std::sync::Arc;
-
 use crate::{
     action::{ClientOperation, Command, KeyOperation},
     base::{ClientId, KeyId, NodeId, Seed, SimDuration},
     data::Value,
     net::PartitionShape,
-    scenario::Scenario,
 };
 
 use super::{
     fault_kind::FaultSeverity,
-    generator::{ScheduleGenerator, isolate},
-    goal::SearchGoal,
+    finder::ScriptSearch,
+    generator::isolate,
     schedule::{
         Schedule,
         ScheduleStep::{self, Do, Pause},
@@ -38,23 +35,15 @@ struct ScheduleCost {
     has_own_seed: bool,
 }
 
-pub(super) struct ScheduleShrinker<'a> {
-    pub(super) cluster: &'a Arc<Scenario>,
-    pub(super) goal: &'a SearchGoal,
-    pub(super) generator: &'a ScheduleGenerator,
-}
-
-impl ScheduleShrinker<'_> {
+impl ScriptSearch {
     /// `schedule` must reach the goal, and so does the result.
     pub(super) fn shrink(&self, mut schedule: Schedule) -> Schedule {
         loop {
             let cost = self.cost(&schedule);
             let simpler = self.variants(&schedule).into_iter().filter(|variant| self.cost(variant) < cost);
-            let mut reaching = simpler.filter_map(|variant| variant.up_to_goal(self.cluster, self.goal));
-            match reaching.next() {
-                Some(simpler) => schedule = simpler,
-                None => return schedule,
-            }
+            let mut reaching = simpler.filter_map(|variant| variant.up_to_goal(&self.cluster, &self.goal));
+            let Some(simpler) = reaching.next() else { return schedule };
+            schedule = simpler;
         }
     }
 
@@ -110,7 +99,8 @@ impl ScheduleShrinker<'_> {
     }
 
     fn simpler_steps(&self, step: &ScheduleStep) -> Vec<ScheduleStep> {
-        let isolated = |nodes: &[NodeId]| nodes.iter().map(|node| Do(isolate(self.cluster, *node))).collect();
+        let isolated =
+            |nodes: &[NodeId]| nodes.iter().map(|node| Do(isolate(&self.cluster, *node))).collect();
         match step {
             Pause(pause) => {
                 let round =
