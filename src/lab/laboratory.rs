@@ -16,7 +16,6 @@ mod lanes;
 mod lesson;
 mod reload;
 mod replay;
-mod resume;
 mod state;
 mod told_read;
 mod travel;

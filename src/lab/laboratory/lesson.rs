@@ -257,13 +257,6 @@ impl Laboratory {
         }
     }
 
-    /// Ends a step of a resumed run at the playhead. The journal has given its command already.
-    pub(super) fn repeat_performed_step(&mut self, step: usize) {
-        if let Some(result) = self.runner.repeat_step(step, &self.timeline) {
-            self.finish_repeated_step(result);
-        }
-    }
-
     pub(super) fn finish_repeated_step(&mut self, result: StepResult) {
         self.follow_step_focus();
         self.finish_step(result);

@@ -1,4 +1,4 @@
-//! An undo or a saved session replays commands, which can take as long as the session. The driver does it in slices.
+//! An undo, a saved session or a journal replays commands, which can take as long as the session. The driver does it in slices.
 //! The laboratory stays as it is until the replay is complete, and for good if the user cancels.
 
 use std::sync::Arc;
@@ -82,6 +82,35 @@ impl Laboratory {
             }
             RunnerPoll::StepDone(_) => {}
             RunnerPoll::Finished => return false,
+        }
+        true
+    }
+
+    /// Gives the commands of a journal again, and lets the script repeat its steps between them.
+    fn journal_step(&mut self, replay: &mut JournalReplay) -> bool {
+        let SavedRun { commands, end, .. } = &*replay.run;
+        // A step that was performed before an undo has a wrong number of events before it, but the right time.
+        let step = replay.story.performed.get(replay.steps).filter(|(_, at)| at.by_time() <= end.by_time());
+        match (self.timeline.replay_step(commands, step.map_or(*end, |(_, at)| *at)), step) {
+            (Ok(true), _) => {}
+            (Ok(false), Some((step, _))) => {
+                // The journal has given the command of the step already.
+                if let Some(result) = self.runner.repeat_step(*step, &self.timeline) {
+                    self.finish_repeated_step(result);
+                }
+                replay.steps += 1;
+            }
+            (Ok(false), None) => {
+                self.continue_script_at(replay.story.position);
+                self.notify(StatusMessage::Resumed(self.timeline.position().at));
+                return false;
+            }
+            (Err(given), _) => {
+                self.timeline.truncate_future();
+                let why = format!("the session ends early: its {} cannot be repeated", given.command.name());
+                self.notify(StatusMessage::SessionFailed(why));
+                return false;
+            }
         }
         true
     }
@@ -207,6 +236,23 @@ impl Laboratory {
             self.start_replay(PendingReplay::Fresh(Box::new(fresh), ReplaySource::Session(None)));
         } else {
             self.replace_with(fresh);
+        }
+    }
+
+    pub(in crate::lab) fn is_replaying(&self) -> bool {
+        self.replay.is_some()
+    }
+
+    /// See [`Timeline::take_first_change`](crate::lab::Timeline::take_first_change).
+    pub(in crate::lab) fn take_first_change(&mut self) -> Option<usize> {
+        self.timeline.take_first_change()
+    }
+
+    pub(in crate::lab) fn story_progress(&self) -> StoryProgress {
+        StoryProgress {
+            performed: self.performed_steps.iter().map(|performed| (performed.step, performed.at)).collect(),
+            position: self.runner.position(),
+            is_attempt: self.goal_attempt.is_some(),
         }
     }
 
