@@ -74,6 +74,16 @@ pub enum LessonPrompt {
 }
 
 impl LessonPrompt {
+    /// `None` if the step says nothing.
+    pub(crate) fn of(step: &ScriptStep) -> Option<Self> {
+        match &step.action {
+            StepAction::Say(text) => Some(Self::Text(Arc::clone(text))),
+            StepAction::Predict { question, choices } => {
+                Some(Self::Question { question: Arc::clone(question), choices: choices.clone() })
+            }
+            _ => None,
+        }
+    }
     /// The words without the choices.
     pub fn text(&self) -> &str {
         let (Self::Text(text) | Self::Question { question: text, .. }) = self;
@@ -84,22 +94,20 @@ impl LessonPrompt {
 #[derive(Debug, Clone)]
 pub(super) struct ScriptRunner {
     scenario: Arc<Scenario>,
-    next: usize,
+    pub(super) position: ScriptPosition,
     /// Where the script came to the next step. `None` while it rests before it.
-    began: Option<RunPosition>,
-    /// When the next step performed its action. `None` while it waits for its time.
-    acted_at: Option<SimTime>,
-    /// When the step before was done.
-    done_at: SimTime,
+    pub(super) began: Option<RunPosition>,
     /// By step: when it was done. Valid for the steps before `next`.
     step_ends: Vec<SimTime>,
 }
 
-/// The fields of the same names in a [`ScriptRunner`], for a journal.
+/// How far a [`ScriptRunner`] has come. A journal keeps it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct ScriptPosition {
     next: usize,
+    /// When the next step performed its action. `None` while it waits for its time.
     acted_at: Option<SimTime>,
+    /// When the step before was done.
     done_at: SimTime,
 }
 
@@ -169,36 +177,29 @@ impl RunTarget {
 impl ScriptRunner {
     pub(super) fn new(scenario: Arc<Scenario>) -> Self {
         let step_ends = vec![SimTime::ZERO; scenario.script.len()];
-        Self { scenario, next: 0, began: None, acted_at: None, done_at: SimTime::ZERO, step_ends }
+        Self { scenario, position: ScriptPosition::default(), began: None, step_ends }
     }
 
     /// A runner at the end of the script.
     pub(super) fn finished(scenario: Arc<Scenario>) -> Self {
-        Self { next: scenario.script.len(), ..Self::new(scenario) }
+        let position = ScriptPosition { next: scenario.script.len(), ..ScriptPosition::default() };
+        Self { position, ..Self::new(scenario) }
     }
 
     pub(super) fn next(&self) -> usize {
-        self.next
-    }
-
-    pub(super) fn began(&self) -> Option<RunPosition> {
-        self.began
-    }
-
-    pub(super) fn position(&self) -> ScriptPosition {
-        ScriptPosition { next: self.next, acted_at: self.acted_at, done_at: self.done_at }
+        self.position.next
     }
 
     pub(super) fn set_position(&mut self, ScriptPosition { next, acted_at, done_at }: ScriptPosition) {
         let steps = self.scenario.script.len();
-        (self.next, self.acted_at, self.done_at) =
-            (next.min(steps), acted_at.filter(|_| next < steps), done_at);
+        let acted_at = acted_at.filter(|_| next < steps);
+        self.position = ScriptPosition { next: next.min(steps), acted_at, done_at };
     }
 
     /// Ends a step at the playhead without performing its action. `None` if the script has no such step.
     pub(super) fn repeat_step(&mut self, index: usize, timeline: &Timeline) -> Option<StepResult> {
         self.scenario.script.get(index)?;
-        self.next = index;
+        self.position.next = index;
         Some(self.finish(timeline, None))
     }
 
@@ -218,30 +219,34 @@ impl ScriptRunner {
     /// Goes beyond the next step if the redone command belongs to it.
     pub(super) fn redo_step(&mut self, redone: &LoggedCommand) {
         let mut after = self.clone();
-        after.go_to(self.next + 1, redone.at.at);
-        if after.performed(redone) == Some(self.next) {
+        after.go_to(self.position.next + 1, redone.at.at);
+        if after.performed(redone) == Some(self.position.next) {
             self.end_step(redone.at.at);
         }
     }
 
     pub(super) fn go_to(&mut self, step: usize, done_at: SimTime) {
-        (self.next, self.began, self.acted_at, self.done_at) = (step, None, None, done_at);
+        (self.position, self.began) = (ScriptPosition { next: step, acted_at: None, done_at }, None);
     }
 
     /// The next step is done.
     fn end_step(&mut self, at: SimTime) {
-        self.step_ends[self.next] = at;
-        self.go_to(self.next + 1, at);
+        self.step_ends[self.position.next] = at;
+        self.go_to(self.position.next + 1, at);
     }
 
     /// The next step will perform its action again.
     pub(super) fn restart_step(&mut self) {
-        (self.began, self.acted_at) = (None, None);
+        (self.began, self.position.acted_at) = (None, None);
     }
 
     /// The step that began last. It may not be done yet.
     fn begun(&self) -> Option<usize> {
-        if self.acted_at.is_some() { Some(self.next) } else { self.next.checked_sub(1) }
+        if self.position.acted_at.is_some() {
+            Some(self.position.next)
+        } else {
+            self.position.next.checked_sub(1)
+        }
     }
 
     /// The focus of the step that began last, unless `last` belongs to the same step.
@@ -252,34 +257,34 @@ impl ScriptRunner {
 
     /// True if the next [`Self::poll`] gives a command.
     pub(super) fn is_about_to_command(&self, timeline: &Timeline) -> bool {
-        let Some(step) = self.scenario.script.get(self.next) else { return false };
+        let Some(step) = self.scenario.script.get(self.position.next) else { return false };
         let mut awaited = [self.awaited_before(step), self.awaited_of_client(step)].into_iter().flatten();
-        self.acted_at.is_none()
+        self.position.acted_at.is_none()
             && step_command(step).is_some()
             && awaited.all(|target| target.state(timeline) == Some(true))
     }
 
     /// Advances the script as far as the timeline allows.
     pub(super) fn poll(&mut self, timeline: &mut Timeline) -> RunnerPoll {
-        let Some(step) = self.scenario.script.get(self.next) else { return RunnerPoll::Finished };
+        let Some(step) = self.scenario.script.get(self.position.next) else { return RunnerPoll::Finished };
         self.began.get_or_insert(timeline.position());
         let unless_reached = |target: RunTarget, timeline: &Timeline| {
             let state = target.state(timeline);
             (state != Some(true)).then_some((target, state))
         };
         let mut obstacle = None;
-        if self.acted_at.is_none() {
+        if self.position.acted_at.is_none() {
             obstacle = self.awaited_before(step).and_then(|target| unless_reached(target, timeline));
             obstacle = obstacle.or_else(|| unless_reached(self.awaited_of_client(step)?, timeline));
             if obstacle.is_none() {
                 if let Err(why) = perform(step, timeline) {
                     return RunnerPoll::StepDone(self.finish(timeline, Some(why)));
                 }
-                self.acted_at = Some(timeline.position().at);
+                self.position.acted_at = Some(timeline.position().at);
             }
         }
-        let failed = match obstacle.or_else(|| unless_reached(awaited_after(step, self.acted_at?)?, timeline))
-        {
+        let awaited = || unless_reached(awaited_after(step, self.position.acted_at?)?, timeline);
+        let failed = match obstacle.or_else(awaited) {
             Some((target, None)) => return RunnerPoll::Pending(target),
             Some((target, Some(_))) => Some(failure_reason(&target, timeline)),
             None => None,
@@ -291,36 +296,31 @@ impl ScriptRunner {
     fn awaited_of_client(&self, step: &ScriptStep) -> Option<RunTarget> {
         let is_exact = matches!(step.timing, StepTiming::AtPosition(_));
         let operation = submitted(step).filter(|_| !is_exact)?;
-        Some(RunTarget::Answer { client: operation.client, since: self.done_at })
+        Some(RunTarget::Answer { client: operation.client, since: self.position.done_at })
     }
 
     fn awaited_before(&self, step: &ScriptStep) -> Option<RunTarget> {
-        match &step.timing {
-            StepTiming::Next => None,
-            StepTiming::At(time) => Some(RunTarget::Time(*time)),
-            StepTiming::AtPosition(moment) => Some(RunTarget::Moment(*moment)),
-            StepTiming::After(span) => Some(RunTarget::Time(self.done_at + *span)),
-            StepTiming::Since { step, span, .. } => Some(RunTarget::Time(self.step_ends[*step] + *span)),
+        let done_at = self.position.done_at;
+        Some(match &step.timing {
+            StepTiming::Next => return None,
+            StepTiming::At(time) => RunTarget::Time(*time),
+            StepTiming::AtPosition(moment) => RunTarget::Moment(*moment),
+            StepTiming::After(span) => RunTarget::Time(done_at + *span),
+            StepTiming::Since { step, span, .. } => RunTarget::Time(self.step_ends[*step] + *span),
             StepTiming::When(condition, limit) => {
-                Some(RunTarget::Condition { condition: condition.clone(), deadline: self.done_at + *limit })
+                RunTarget::Condition { condition: condition.clone(), deadline: done_at + *limit }
             }
-        }
+        })
     }
 
     fn finish(&mut self, timeline: &Timeline, failed: Option<String>) -> StepResult {
-        let (index, began) = (self.next, self.began.unwrap_or_default());
+        let (index, began) = (self.position.next, self.began.unwrap_or_default());
         self.end_step(timeline.position().at);
         let step = &self.scenario.script[index];
         let judged = judged_choice(step, timeline);
         let verdicts =
             if failed.is_none() { verdicts(step, judged.as_deref(), timeline) } else { Vec::new() };
-        let said = match &step.action {
-            StepAction::Say(text) => Some(LessonPrompt::Text(Arc::clone(text))),
-            StepAction::Predict { question, choices } => {
-                Some(LessonPrompt::Question { question: Arc::clone(question), choices: choices.clone() })
-            }
-            _ => None,
-        };
+        let said = LessonPrompt::of(step);
         StepResult { step: index, line: step.line, began, said, judged, verdicts, failed }
     }
 }

@@ -177,7 +177,10 @@ impl HandoutContent {
             let (key, request) = focus.copied().unwrap_or((self.scenario().focus, None));
             let mut snapshot = snapshots.take(&run, key);
             if let Some(step) = question {
-                self.hide_answers(&mut snapshot, step);
+                // The picture at a question shows neither its answer nor the answers that clients got earlier.
+                snapshot.script.said = LessonPrompt::of(&self.scenario().script[step]);
+                snapshot.script.next = step + 1;
+                snapshot.operations = Arc::default();
             }
             visit(&snapshot, request);
         }
@@ -199,16 +202,6 @@ impl HandoutContent {
     fn question_at(&self, position: RunPosition) -> Option<usize> {
         let mut steps = self.scenario().script.iter().zip(&self.report.step_positions);
         steps.rposition(|(step, at)| *at == position && matches!(step.action, StepAction::Predict { .. }))
-    }
-
-    /// The picture at a question shows neither its answer nor the answers that clients got earlier.
-    fn hide_answers(&self, snapshot: &mut Snapshot, step: usize) {
-        if let StepAction::Predict { question, choices } = &self.scenario().script[step].action {
-            let (question, choices) = (Arc::clone(question), choices.clone());
-            snapshot.script.said = Some(LessonPrompt::Question { question, choices });
-            snapshot.script.next = step + 1;
-            snapshot.operations = Arc::default();
-        }
     }
 
     fn build_items(&self) -> Vec<HandoutItem> {

@@ -128,14 +128,14 @@ impl GameRun {
         }
         let story = self.runner.is_about_to_command(&self.timeline).then(|| self.runner.next());
         let is_open = !self.endings.is_empty() || self.timeline.simulation().operations_with_timeout() > 0;
-        let (place, commands) = (self.runner.position(), self.timeline.applied_commands());
+        let (place, commands) = (self.runner.position, self.timeline.applied_commands());
         let poll = self.runner.poll(&mut self.timeline);
         if self.timeline.applied_commands() > commands {
             self.forget_overtaken_ending();
         }
         match poll {
             // A pause begins in a step of its own: a turn may move the clock before the next step.
-            RunnerPoll::Pending(target) if self.runner.position() == place => {
+            RunnerPoll::Pending(target) if self.runner.position == place => {
                 return self.advance(&target, limit);
             }
             RunnerPoll::Pending(_) => {}

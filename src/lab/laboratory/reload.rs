@@ -35,7 +35,7 @@ impl Laboratory {
             let steps = self.steps_on_line();
             waypoints = self.story_waypoints(steps, scenario);
             // After a switch to a branch, the log may have commands of steps that the story has taken back.
-            let begun = steps.iter().map(|it| it.step).chain(self.runner.began().map(|_| self.runner.next()));
+            let begun = steps.iter().map(|it| it.step).chain(self.runner.began.map(|_| self.runner.next()));
             let lines: BTreeSet<usize> = begun.map(|step| self.scenario.script[step].line).collect();
             let is_session = scenario.is_saved_session();
             let is_in_story =
@@ -75,7 +75,7 @@ impl Laboratory {
         let begin = |step: usize| BeginStep(counterparts[step].map_or(0, |new| new + 1));
         let mut all: Vec<_> =
             steps.iter().flat_map(|it| [(it.began, begin(it.step)), (it.at, FinishStep)]).collect();
-        let under_way = self.runner.began().filter(|_| steps.len() == self.performed_steps.len());
+        let under_way = self.runner.began.filter(|_| steps.len() == self.performed_steps.len());
         all.extend(under_way.map(|began| (began, begin(self.runner.next()))));
         let mut before = 2 * self.steps_before_playhead.min(steps.len());
         let is_awaited = self.awaited_by_script().is_some();
@@ -183,7 +183,7 @@ impl Laboratory {
             (self.performed_steps, self.steps_before_playhead) = (Vec::new(), 0);
             self.script = ScriptView::default();
         }
-        self.continue_script_at(self.runner.position());
+        self.continue_script_at(self.runner.position);
         let (playhead, steps) = plan.playhead;
         self.return_to(playhead, steps.min(self.performed_steps.len()));
         self.notify(StatusMessage::Reloaded(self.timeline.position().at));

@@ -251,7 +251,7 @@ impl Laboratory {
     pub(in crate::lab) fn story_progress(&self) -> StoryProgress {
         StoryProgress {
             performed: self.performed_steps.iter().map(|performed| (performed.step, performed.at)).collect(),
-            position: self.runner.position(),
+            position: self.runner.position,
             is_attempt: self.goal_attempt.is_some(),
         }
     }
