@@ -4,13 +4,12 @@ mod pictures;
 
 use super::{
     args::{ExportArgs, ExportFormatArg, PictureArgs},
-    given::{export_error, load},
+    given::{export_error, load_with_seed},
     handout::load_content,
     long_run::with_progress_message,
     output::{CliResult, print_error, write_output},
 };
 use crate::{
-    base::Seed,
     classroom::handout::page,
     export::{ExportFormat, ExportedRun},
     lab,
@@ -41,8 +40,7 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
         let content = load_content(&args.preset, args.seed, &args.page)?;
         return write_output(&page(&content), args.output.as_deref());
     };
-    let scenario = load(&args.preset)?;
-    let seed = args.seed.map_or(scenario.seed, Seed);
+    let (scenario, seed) = load_with_seed(&args.preset, args.seed)?;
     let run = with_progress_message(&args.preset, &scenario, || {
         ExportedRun::from_scenario(&scenario, seed, format)
     });

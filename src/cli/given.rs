@@ -38,6 +38,13 @@ pub(super) fn load(argument: &str) -> CliResult<Arc<Scenario>> {
     })
 }
 
+/// A preset, and the seed of `--seed` or else its own.
+pub(super) fn load_with_seed(argument: &str, seed: Option<u64>) -> CliResult<(Arc<Scenario>, Seed)> {
+    let scenario = load(argument)?;
+    let seed = seed.map_or(scenario.seed, Seed);
+    Ok((scenario, seed))
+}
+
 pub(super) fn is_journal(argument: &str) -> bool {
     Path::new(argument).extension().is_some_and(|ending| ending == JOURNAL_ENDING)
 }

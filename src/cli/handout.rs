@@ -3,7 +3,6 @@
 use std::{fs, path::Path};
 
 use crate::{
-    base::Seed,
     classroom::handout::{self, HandoutContent, PresetReference},
     lab::RunLink,
     scenario::{lesson_names, problem::quoted},
@@ -11,7 +10,7 @@ use crate::{
 
 use super::{
     args::{HandoutArgs, HandoutFormatArg, PageArgs},
-    given::{find_lesson, load},
+    given::{find_lesson, load_with_seed},
     long_run::with_progress_message,
     output::{CliResult, write_output},
 };
@@ -43,8 +42,7 @@ fn playable(page: &Path, link: &RunLink) -> Result<String, String> {
 
 /// Plays a preset.
 pub(super) fn load_content(preset: &str, seed: Option<u64>, page: &PageArgs) -> CliResult<HandoutContent> {
-    let scenario = load(preset)?;
-    let seed = seed.map_or(scenario.seed, Seed);
+    let (scenario, seed) = load_with_seed(preset, seed)?;
     let reference = PresetReference {
         preset: Some(preset.to_owned()).filter(|preset| preset != "-"),
         lesson: lesson_names().position(|lesson| lesson == preset).map(|place| place + 1),

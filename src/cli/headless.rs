@@ -12,7 +12,7 @@ use crate::{
 };
 
 use super::{
-    given::load,
+    given::load_with_seed,
     long_run::with_progress_message,
     output::{EXIT_REFUSED, print, print_error},
     repeated_lines::{RunLine, background_pattern, fold_repetitions},
@@ -116,14 +116,13 @@ pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
 }
 
 /// `laggard check PRESET…`: returns the worst exit status.
-pub(super) fn check(presets: &[String], seed: Option<Seed>) -> u8 {
+pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
     let (mut worst, mut course) = (0, Vec::new());
     for preset in presets {
-        let Ok(scenario) = load(preset).inspect_err(|why| print_error(why)) else {
+        let Ok((scenario, seed)) = load_with_seed(preset, seed).inspect_err(|why| print_error(why)) else {
             worst = EXIT_REFUSED;
             continue;
         };
-        let seed = seed.unwrap_or(scenario.seed);
         let mut report = with_progress_message(preset, &scenario, || lab::run(&scenario, seed, |_, _| {}));
         report.findings.extend(check_tasks(&scenario, seed));
         let held = report.findings.iter().filter(|finding| finding.verdict.holds()).count();

@@ -3,11 +3,11 @@
 
 use std::ops::ControlFlow;
 
-use crate::{base::Seed, system::for_each_line, tui::linear::Repl};
+use crate::{system::for_each_line, tui::linear::Repl};
 
 use super::{
     args::ScreenArgs,
-    given::load,
+    given::load_with_seed,
     output::{CliResult, flush, print},
     screen::DEFAULT_PRESET,
 };
@@ -19,8 +19,7 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
             "error: with --linear standard input has the commands\nhelp: name the preset or its file".into(),
         );
     }
-    let scenario = load(preset)?;
-    let seed = args.seed.map_or(scenario.seed, Seed);
+    let (scenario, seed) = load_with_seed(preset, args.seed)?;
     let mut linear = Repl::new(scenario, seed);
     if let Some(warning) = args.presentation.version_warning() {
         print(&format!("{warning}\n"));

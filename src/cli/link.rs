@@ -6,14 +6,13 @@ use std::{env, ffi::OsString, path::PathBuf};
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 
 use crate::{
-    base::Seed,
     lab::{LinkError, RunLink, VERSION},
     scenario::builtin_text,
 };
 
 use super::{
     args::{Args, CliCommand, PageArgs, PresentationArgs},
-    given::{is_journal, load},
+    given::{is_journal, load_with_seed},
     output::{CliResult, print, print_error},
 };
 
@@ -22,13 +21,12 @@ const PAGE_FILE: &str = "laggard.html";
 
 const ESCAPED_IN_PATH: &AsciiSet = &CONTROLS.add(b' ').add(b'#').add(b'%').add(b'?');
 
-pub(super) fn print_link(preset: &str, seed: Option<Seed>, page: &PageArgs) -> CliResult {
+pub(super) fn print_link(preset: &str, seed: Option<u64>, page: &PageArgs) -> CliResult {
     if is_journal(preset) {
         return Err("error: a link cannot carry a journal\nhelp: open it on the screen; there Y copies a link to a moment".into());
     }
-    let scenario = load(preset)?;
-    let (address, link) =
-        (page.local_address(), RunLink::to_preset(&scenario, seed.unwrap_or(scenario.seed)));
+    let (scenario, seed) = load_with_seed(preset, seed)?;
+    let (address, link) = (page.local_address(), RunLink::to_preset(&scenario, seed));
     print(&format!("{address}{link}\n"));
     if address == PAGE_FILE {
         print_error(&format!(

@@ -4,10 +4,10 @@
 use ratatui::{buffer::Buffer, layout::Size};
 
 use crate::{
-    base::{KeyId, RunPosition, Seed, SimDuration, SimTime},
+    base::{KeyId, RunPosition, SimDuration, SimTime},
     cli::{
         args::{ExportArgs, ThemeArg},
-        given::{export_error, load, parse_time},
+        given::{export_error, load_with_seed, parse_time},
         long_run::with_progress_message,
         output::{CliResult, write_output},
     },
@@ -54,8 +54,7 @@ impl PictureExport {
             |text: &Option<String>, flag| text.as_deref().map(|text| parse_time(text, flag)).transpose();
         let (from, at, options) =
             (time(&args.picture.from, "--from")?, time(&args.picture.at, "--at")?, render_options(args)?);
-        let scenario = load(&args.preset)?;
-        let seed = args.seed.map_or(scenario.seed, Seed);
+        let (scenario, seed) = load_with_seed(&args.preset, args.seed)?;
         let report = with_progress_message(&args.preset, &scenario, || lab::run(&scenario, seed, |_, _| {}));
         let named =
             |name| find_key(report.timeline.simulation(), name).map_err(|why| export_error(&why, name));
