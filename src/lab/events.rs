@@ -43,13 +43,18 @@ pub(super) fn events_since(timeline: &Timeline, after_step: u64) -> Arc<[EventLi
     lines.take(MAX_EVENTS).collect()
 }
 
+/// True if the answer to an operation shows an anomaly of this kind.
+pub(super) fn shows_in_answer(kind: AnomalyKind) -> bool {
+    match kind {
+        AnomalyKind::StaleRead | AnomalyKind::Unavailable => true,
+        AnomalyKind::Broken(guarantee) => guarantee.is_read_guarantee(),
+        AnomalyKind::LostWrite | AnomalyKind::SplitBrain => false,
+    }
+}
+
 /// The anomalies of a step, except those that the line of an answer mentions.
 pub(super) fn anomaly_lines(timeline: &Timeline, step: u64) -> Vec<EventLine> {
-    let has_own_line = |anomaly: &&Arc<Anomaly>| match anomaly.kind {
-        AnomalyKind::StaleRead | AnomalyKind::Unavailable => false,
-        AnomalyKind::Broken(guarantee) => !guarantee.is_read_guarantee(),
-        AnomalyKind::LostWrite | AnomalyKind::SplitBrain => true,
-    };
+    let has_own_line = |anomaly: &&Arc<Anomaly>| !shows_in_answer(anomaly.kind);
     let line = |anomaly: &Arc<Anomaly>| {
         let text = anomaly.evidence.last().map_or("", |evidence| &*evidence.text);
         let text = format!("{}: {text}", anomaly.kind.name().to_uppercase());

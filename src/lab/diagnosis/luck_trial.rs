@@ -6,7 +6,7 @@ use super::target::{TIME_LIMIT, writing_operation};
 use crate::{
     base::{OperationId, SimTime},
     check::{Anomaly, AnomalyKind, run_history::RunOperation},
-    lab::{Timeline, command_replay::CommandReplay, command_timing::TimedCommand},
+    lab::{Timeline, command_replay::CommandReplay, command_timing::TimedCommand, events::shows_in_answer},
 };
 
 /// Recognizes an anomaly of the line in another run: by its kind, and by its operation or else by the operation of its write.
@@ -28,13 +28,12 @@ pub(super) struct LuckTrial {
 
 impl AnomalyPattern {
     pub(super) fn new(line: &Timeline, anomaly: &Anomaly) -> Self {
-        let mut pattern = Self { anomaly: anomaly.clone(), op: None };
-        if pattern.shows_at_answer() {
-            pattern.op = anomaly.op;
-        } else if anomaly.kind != AnomalyKind::SplitBrain {
-            pattern.op = anomaly.write.and_then(|write| writing_operation(line, write));
-        }
-        pattern
+        let op = match anomaly.kind {
+            AnomalyKind::SplitBrain => None,
+            kind if shows_in_answer(kind) => anomaly.op,
+            _ => anomaly.write.and_then(|write| writing_operation(line, write)),
+        };
+        Self { anomaly: anomaly.clone(), op }
     }
 
     /// The last anomaly of the line that this one cannot be told from, such as an earlier split brain.
@@ -43,21 +42,13 @@ impl AnomalyPattern {
         earlier.map(|it| &**it).find(|it| self.matches(it, self.op, line))
     }
 
-    fn shows_at_answer(&self) -> bool {
-        match self.anomaly.kind {
-            AnomalyKind::StaleRead | AnomalyKind::Unavailable => true,
-            AnomalyKind::Broken(guarantee) => guarantee.is_read_guarantee(),
-            AnomalyKind::LostWrite | AnomalyKind::SplitBrain => false,
-        }
-    }
-
     /// `op` is the id of the pattern's operation in `run`.
     fn matches(&self, other: &Anomaly, op: Option<OperationId>, run: &Timeline) -> bool {
         let operation = || op.and_then(|op| run.history().operation(op));
         other.kind == self.anomaly.kind
             && match other.kind {
                 AnomalyKind::SplitBrain => true,
-                _ if self.shows_at_answer() => other.op == op,
+                kind if shows_in_answer(kind) => other.op == op,
                 _ => other.write == operation().map_or(self.anomaly.write, RunOperation::write),
             }
     }
@@ -108,7 +99,7 @@ impl LuckTrial {
                 op < run.simulation().next_op()
                     && run.history().operation(op).is_none_or(|it| it.answer.is_some())
             };
-            let is_decided = pattern.shows_at_answer() && op.is_some_and(has_ended);
+            let is_decided = shows_in_answer(pattern.anomaly.kind) && op.is_some_and(has_ended);
             if is_decided || run.position().step >= last_step || !run.step_within(end) {
                 return Poll::Ready(false);
             }
