@@ -19,7 +19,7 @@ pub(super) struct CommandReplay {
     own_commands: usize,
     /// The waits of its first command from the line begin here.
     beginning: RunPosition,
-    repeated: Vec<RepeatedCommand>,
+    pub(super) repeated: Vec<RepeatedCommand>,
     progress: WaitProgress,
 }
 
@@ -107,10 +107,6 @@ impl CommandReplay {
         Some(
             commands.fold(in_workload, |op, logged| if logged.op <= op { OperationId(op.0 + 1) } else { op }),
         )
-    }
-
-    pub(super) fn repeated(&self) -> &[RepeatedCommand] {
-        &self.repeated
     }
 
     /// Takes back the commands that are not in `log`, and those that the other run received after `now`.

@@ -55,7 +55,8 @@ pub(super) struct ComparisonRun {
     waits_until: Option<SimTime>,
     /// The beginning of the line at that time. If the line forgets it, the runs have no common past.
     beginning: RunPosition,
-    lags: bool,
+    /// True while the other run is on its way to the playhead of the line. Meanwhile the time of the line stands still.
+    pub(super) lags: bool,
     /// The playhead, the line and its commands when the other run last reached them.
     followed: Option<(RunPosition, u64, usize)>,
     cache: SnapshotCache,
@@ -138,11 +139,6 @@ impl ComparisonRun {
         is_there
     }
 
-    /// True while the other run is on its way to the playhead of the line. Meanwhile the time of the line stands still.
-    pub(super) fn lags(&self) -> bool {
-        self.lags
-    }
-
     /// The progress on the way to the playhead, in percent.
     pub(super) fn progress(&self, line: &Timeline) -> u64 {
         let (there, here) = (self.replay.run.position().at.0, line.position().at.0);
@@ -150,7 +146,7 @@ impl ComparisonRun {
     }
 
     pub(super) fn snapshot(&mut self, line: &Timeline, focus: KeyId, clock: ClockState) -> Comparison {
-        let refused = self.replay.repeated().iter().filter_map(refusal).collect();
+        let refused = self.replay.repeated.iter().filter_map(refusal).collect();
         let kind = match &self.with {
             CompareWith::Branch(_) => {
                 ComparisonKind::Branch { fork_point: self.fork_point(line), branch_end: self.end }
@@ -160,7 +156,7 @@ impl ComparisonRun {
                 ComparisonKind::Changed { change: Some(it.description.clone()), refused }
             }
         };
-        let missing = line.applied_commands().saturating_sub(self.replay.repeated().len());
+        let missing = line.applied_commands().saturating_sub(self.replay.repeated.len());
         let other = Snapshot { clock, ..Snapshot::of(&self.replay.run, focus, &mut self.cache) };
         Comparison { other, kind, waiting: self.waits_until.map_or(0, |_| missing) }
     }
@@ -183,9 +179,8 @@ impl ComparisonRun {
         let (log, now) = (&line.log()[..line.applied_commands()], line.position());
         self.replay.retain(log, now.at);
         self.waits_until = None;
-        for logged in &log[self.replay.repeated().len()..] {
-            let timed =
-                TimedCommand::new(line, logged, self.replay.repeated().last().map(|last| &last.timed));
+        for logged in &log[self.replay.repeated.len()..] {
+            let timed = TimedCommand::new(line, logged, self.replay.repeated.last().map(|last| &last.timed));
             let command = self.with.applied_to(&logged.command, line.simulation().scenario());
             match self.replay.repeat((&timed, command), now.at, steps) {
                 Ok(()) => {}

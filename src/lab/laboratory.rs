@@ -116,7 +116,7 @@ impl Laboratory {
         self.survey.take_if(|survey| !survey.belongs_to(&self.timeline));
         // Between two snapshots of a fast run, the other run has as many steps to do.
         self.advance_comparison(self.slice.map_or(usize::MAX, |slice| 3 * slice));
-        let other_run = self.comparison.as_mut().filter(|run| !run.lags());
+        let other_run = self.comparison.as_mut().filter(|run| !run.lags);
         let comparison = other_run.map(|run| Arc::new(run.snapshot(&self.timeline, self.focus, self.clock)));
         let instant = Snapshot::of(&self.timeline, self.focus, &mut self.cache);
         let run = &instant.run;

@@ -93,14 +93,8 @@ pub(crate) struct RequestContext {
 pub(crate) struct CompletedOperation {
     pub(crate) operation: RunOperation,
     pub(super) headers: HeaderMap,
-    pub(crate) place: OperationPlace,
-}
-
-/// Where an operation took place.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum OperationPlace {
-    Run,
-    Copy,
+    /// A copy of the run has answered, so the history lacks the operation.
+    pub(crate) is_from_copy: bool,
 }
 
 /// The client of requests without a name. It sends no causal context: its callers do not know what others have read.
@@ -192,7 +186,7 @@ impl ClusterService {
             None => call.await?,
         };
         let headers = answer::headers(&operation, &self.snapshot())?;
-        Ok(CompletedOperation { operation, headers, place: OperationPlace::Run })
+        Ok(CompletedOperation { operation, headers, is_from_copy: false })
     }
 
     async fn run_in_copy(&self, call: CopyCall) -> HttpResult<CompletedOperation> {
@@ -200,7 +194,7 @@ impl ClusterService {
         let operation = self.handle.call_copy(call).await?;
         let headers = answer::copy_headers(&operation, &self.snapshot())?;
         story::keep_write(asked, &self.class);
-        Ok(CompletedOperation { operation, headers, place: OperationPlace::Copy })
+        Ok(CompletedOperation { operation, headers, is_from_copy: true })
     }
 
     /// Removes a former participant's client. While the screen shows the past the client stays, until another

@@ -32,7 +32,7 @@ use crate::{
         admission,
         problem::{HttpError, HttpResult},
         resource::{json_error_text, json_response},
-        service::{CompletedOperation, OperationPlace, ServiceState},
+        service::ServiceState,
     },
     terminal::svg::escape_xml,
 };
@@ -166,12 +166,13 @@ pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Byt
         )?,
     };
     let key = if is_own_key { &*participant.name } else { snapshot.key_name(shown) };
-    let CompletedOperation { operation, place, .. } = service.run_operation(&request, key, action).await?;
+    let done = service.run_operation(&request, key, action).await?;
     let snapshot = service.snapshot();
-    let at = if is_own_key { snapshot.view.position.at } else { operation.invoked.at.at };
-    let listed = ListedOperation { operation, is_own_key, at, run_version: class.run_version };
+    let at = if is_own_key { snapshot.view.position.at } else { done.operation.invoked.at.at };
+    let listed =
+        ListedOperation { operation: done.operation, is_own_key, at, run_version: class.run_version };
     let json = listed_json(&listed, &snapshot, None);
-    if place == OperationPlace::Copy {
+    if done.is_from_copy {
         service.copy_operations.add(participant.number, listed, &class);
     }
     Ok(json_response(&json))

@@ -67,7 +67,7 @@ impl LuckTrial {
         (commands, last_step): (&[TimedCommand], u64),
         left: &mut usize,
     ) -> Poll<bool> {
-        while let Some(timed) = commands.get(self.replay.repeated().len()) {
+        while let Some(timed) = commands.get(self.replay.repeated.len()) {
             let command = Some(timed.original.command.clone());
             let is_given = self.replay.repeat((timed, command), SimTime(u64::MAX), left).is_ok();
             *left = left.saturating_sub(1);

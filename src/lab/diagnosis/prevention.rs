@@ -43,7 +43,7 @@ impl ChangedReplay {
         target: &PreventionTarget,
         left: &mut u64,
     ) -> Poll<Option<ChangeResult>> {
-        while let Some(timed) = target.commands.get(self.replay.repeated().len()) {
+        while let Some(timed) = target.commands.get(self.replay.repeated.len()) {
             let before = self.replay.run.position().step;
             if before > MAX_STEPS {
                 return Poll::Ready(None);

@@ -120,7 +120,7 @@ impl PreventionTarget {
 
     /// Its time in another run: as long after the last command as on the line.
     pub(super) fn moment_in(&self, other: &CommandReplay) -> SimTime {
-        let last = other.repeated().last();
+        let last = other.repeated.last();
         last.map_or(self.at.at, |last| last.done.at + self.at.at.since(last.timed.original.at.at))
     }
 

@@ -9,7 +9,6 @@ use crate::{
     lab::{
         CannotTravel, ClockState, GoalAttempt, RewriteKind, SavedRun, StatePart, StatusMessage,
         TimelineRewrite,
-        comparison::ComparisonRun,
         script::{RunnerPoll, ScriptRunner, StepResult},
     },
     scenario::Scenario,
@@ -134,7 +133,7 @@ impl Laboratory {
     /// Brings the compared run towards the playhead. Returns true if it still lags.
     pub(super) fn advance_comparison(&mut self, steps: usize) -> bool {
         let Some(comparison) = &mut self.comparison else { return false };
-        let lagged = comparison.lags();
+        let lagged = comparison.lags;
         let lags = !comparison.follow(&self.timeline, steps);
         // Time stood still while it lagged.
         self.clock_changed |= lagged && !lags;
@@ -142,7 +141,7 @@ impl Laboratory {
     }
 
     pub(super) fn comparison_lags(&self) -> bool {
-        self.comparison.as_ref().is_some_and(ComparisonRun::lags)
+        self.comparison.as_ref().is_some_and(|comparison| comparison.lags)
     }
 
     pub(super) fn cancel_replay(&mut self) {
@@ -160,7 +159,7 @@ impl Laboratory {
 
     /// The present replay and its progress.
     pub(super) fn replay_status(&self) -> Option<String> {
-        if let Some(comparison) = self.comparison.as_ref().filter(|comparison| comparison.lags()) {
+        if let Some(comparison) = self.comparison.as_ref().filter(|comparison| comparison.lags) {
             let progress = comparison.progress(&self.timeline);
             return Some(format!("playing the run to compare with: {progress} %"));
         }
