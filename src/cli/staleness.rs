@@ -31,18 +31,13 @@ pub(super) fn staleness(args: &StalenessArgs) -> CliResult {
     if args.after.len() > MAX_WAITS {
         return Err(format!("error: --after takes at most {MAX_WAITS} times"));
     }
-    let plan = TrialPlan {
-        seed: Seed(args.seed.unwrap_or(0)),
-        count: args.trials.unwrap_or(DEFAULT_TRIALS),
-        threads: thread_count(args.threads).get(),
-    };
     let report = match (&args.preset, &args.file) {
-        (Some(preset), _) => from_preset(&apply_changes(load(preset)?, &args.set)?, args, plan)?,
-        (_, Some(file)) => from_file(file, args, plan)?,
+        (Some(preset), _) => from_preset(&apply_changes(load(preset)?, &args.set)?, args)?,
+        (_, Some(file)) => from_file(file, args)?,
         _ => {
             let fit = PUBLISHED_FITS.iter().find(|fit| Some(fit.name) == args.fit.as_deref());
             let fit = fit.ok_or("error: give a preset, --file or --fit")?;
-            let report = from_models(&[fit.model(args.replicas.into())], args, plan)?;
+            let report = from_models(&[fit.model(args.replicas.into())], args)?;
             StalenessReport { sources: vec![format!("{}: {}", fit.name, fit.about)], ..report }
         }
     };
@@ -56,8 +51,10 @@ fn listed_quorums(replicas: usize) -> Vec<QuorumSizes> {
 }
 
 /// Runs the paper's model. The first of the `models` gives the figures, and all of them give the ranges.
-fn from_models(models: &[WarsModel], args: &StalenessArgs, plan: TrialPlan) -> CliResult<StalenessReport> {
-    let (replicas, plan) = (usize::from(args.replicas), plan.in_whole_batches());
+fn from_models(models: &[WarsModel], args: &StalenessArgs) -> CliResult<StalenessReport> {
+    let (seed, count) = (Seed(args.seed.unwrap_or(0)), args.trials.unwrap_or(DEFAULT_TRIALS));
+    let plan = TrialPlan { seed, count, threads: thread_count(args.threads).get() }.in_whole_batches();
+    let replicas = usize::from(args.replicas);
     let chosen = QuorumSizes { read: args.read.into(), write: args.write.into() };
     if chosen.read.max(chosen.write) > replicas {
         return Err(format!("error: R and W cannot exceed N, which is {replicas}\nhelp: -n sets N"));
@@ -70,26 +67,19 @@ fn from_models(models: &[WarsModel], args: &StalenessArgs, plan: TrialPlan) -> C
     let mut rows: Vec<QuorumRow> =
         quorums.iter().map(|sizes| QuorumRow { sizes: *sizes, readings: Vec::new() }).collect();
     for model in models {
-        rows.iter_mut()
-            .zip(plan.run_wars(model, &quorums))
-            .for_each(|(row, reading)| row.readings.push(reading));
+        let readings = plan.run_wars(model, &quorums);
+        rows.iter_mut().zip(readings).for_each(|(row, reading)| row.readings.push(reading));
     }
     let levels = format!("R = {}, W = {}", chosen.read, chosen.write);
-    let readings = rows[place].readings.clone();
-    Ok(StalenessReport { sizes: Some(chosen), rows, ..new_report(args, (replicas, levels), readings, plan) })
+    let report = new_report(args, rows[place].readings.clone(), plan.count);
+    Ok(StalenessReport { replicas, levels, sizes: Some(chosen), rows, ..report })
 }
 
-fn new_report(
-    args: &StalenessArgs,
-    (replicas, levels): (usize, String),
-    readings: Vec<QuorumHistograms>,
-    plan: TrialPlan,
-) -> StalenessReport {
+fn new_report(args: &StalenessArgs, readings: Vec<QuorumHistograms>, trials: u32) -> StalenessReport {
     let longest = readings.iter().map(|reading| reading.visible_after.quantile(args.chance)).max();
     let waits =
         if args.after.is_empty() { round_waits(longest.unwrap_or_default()) } else { args.after.clone() };
-    let (trials, chance) = (plan.count, args.chance);
-    StalenessReport { replicas, levels, trials, chance, waits, readings, ..StalenessReport::default() }
+    StalenessReport { trials, chance: args.chance, waits, readings, ..StalenessReport::default() }
 }
 
 /// Zero, and six times of the series 1, 2, 5, 10 … that end at or above `longest`.
@@ -102,7 +92,7 @@ fn round_waits(longest: SimDuration) -> Vec<SimDuration> {
 }
 
 /// Runs the model once for each reading that the file leaves open: how a round trip divides, and where values lie in a bucket.
-fn from_file(file: &Path, args: &StalenessArgs, plan: TrialPlan) -> CliResult<StalenessReport> {
+fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
     let (mut measured, mut sources) = (Vec::new(), Vec::new());
     for path in [Some(file), args.back.as_deref().filter(|back| *back != file)].into_iter().flatten() {
         let name = path.to_string_lossy();
@@ -126,7 +116,7 @@ fn from_file(file: &Path, args: &StalenessArgs, plan: TrialPlan) -> CliResult<St
         WarsModel { replicas: args.replicas.into(), legs, distance: SimDuration::ZERO }
     };
     let models = positions.iter().flat_map(|position| splits.iter().map(|shares| model(*position, shares)));
-    let report = from_models(&models.collect::<Vec<_>>(), args, plan)?;
+    let report = from_models(&models.collect::<Vec<_>>(), args)?;
     notes.push("The max is not the worst case: a file misses outages. No trial goes beyond it.".into());
     notes.extend(measured.iter().flat_map(|measurement| measurement.series.notes.clone()));
     Ok(StalenessReport { sources, measured, notes, ..report })
@@ -140,10 +130,10 @@ fn round_trip_splits(args: &StalenessArgs) -> (Vec<[f64; 2]>, Vec<String>) {
     };
     match (&args.back, args.there) {
         (Some(_), _) => (vec![[1.0, 1.0]], vec!["The times count as one way.".into()]),
-        (_, Some(there)) => (
-            vec![split(there)],
-            vec![format!("The times count as round trips, with {there} on the way there.")],
-        ),
+        (_, Some(there)) => {
+            let note = format!("The times count as round trips, with {there} on the way there.");
+            (vec![split(there)], vec![note])
+        }
         _ => {
             let notes = [
                 "The times count as round trips, and each way as half of one.",
@@ -154,11 +144,7 @@ fn round_trip_splits(args: &StalenessArgs) -> (Vec<[f64; 2]>, Vec<String>) {
     }
 }
 
-fn from_preset(
-    scenario: &Arc<Scenario>,
-    args: &StalenessArgs,
-    plan: TrialPlan,
-) -> CliResult<StalenessReport> {
+fn from_preset(scenario: &Arc<Scenario>, args: &StalenessArgs) -> CliResult<StalenessReport> {
     let refuse = |why: &str| {
         format!(
             "error: the model of staleness does not fit this preset: {why}\n\
@@ -170,7 +156,7 @@ fn from_preset(
     let model = CoordinatorModel::of(&simulation, key).map_err(refuse)?;
     let budget = |budget: u32, replicas: usize| budget / u32::try_from(replicas).unwrap_or(u32::MAX);
     let count = args.trials.unwrap_or_else(|| budget(PRESET_TRIAL_BUDGET, model.copies()));
-    let plan = TrialPlan { seed, count, ..plan };
+    let plan = TrialPlan { seed, count, threads: thread_count(args.threads).get() };
     let row = |sizes: QuorumSizes| {
         let level = |size: usize| ConsistencyLevel::Exactly(u16::try_from(size).unwrap_or(u16::MAX));
         let mut changed = Scenario::clone(scenario);
@@ -183,16 +169,14 @@ fn from_preset(
         listed_quorums(model.copies()).into_iter().map(row).collect::<Result<_, &str>>().map_err(refuse)?;
     let settings = &scenario.settings;
     let levels = format!("reads at {}, writes at {}", settings.read_level, settings.write_level);
-    let readings = vec![plan.run_coordinators(&model).map_err(refuse)?];
-    let mut report = new_report(args, (model.copies(), levels), readings, plan);
+    let mut report = new_report(args, vec![plan.run_coordinators(&model).map_err(refuse)?], count);
     let size = |level: ConsistencyLevel| {
         let required = settings.block_for(level, None);
         (required.counted == CountedReplicas::All && !level.needs_zones())
             .then_some(usize::from(required.count))
     };
-    report.sizes = size(settings.read_level)
-        .zip(size(settings.write_level))
-        .map(|(read, write)| QuorumSizes { read, write });
+    let sizes = size(settings.read_level).zip(size(settings.write_level));
+    report.sizes = sizes.map(|(read, write)| QuorumSizes { read, write });
     report.sources.push(format!("{}: key {}", scenario.title, quoted(&scenario.keys[key.index()])));
     report.notes.push("Writer and reader ask random replicas, which reach themselves in no time.".into());
     report.notes.push("The model knows no loss, timeouts, clocks or repair.".into());
@@ -201,9 +185,8 @@ fn from_preset(
     if count > 0 {
         report.simulated =
             TrialPlan { count, ..plan }.run_probes(&ReadProbe::new(scenario, key), &model, &report.waits);
-        report
-            .notes
-            .push("The simulation follows the preset, without its script, workload and sessions.".into());
+        let note = "The simulation follows the preset, without its script, workload and sessions.";
+        report.notes.push(note.into());
     }
-    Ok(StalenessReport { rows, ..report })
+    Ok(StalenessReport { replicas: model.copies(), levels, rows, ..report })
 }

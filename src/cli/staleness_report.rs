@@ -105,9 +105,8 @@ impl StalenessReport {
         lines.push(String::new());
         lines.push(format!("N = {}, {}; {} trials", self.replicas, self.levels, group_digits(self.trials)));
         lines.push(format!("In the model, at least {} of reads are fresh {when}.", self.chance));
-        lines.extend(
-            (after.low < after.high).then(|| format!("The range of that time is {}.", after.range(duration))),
-        );
+        let range = after.range(duration);
+        lines.extend((after.low < after.high).then(|| format!("The range of that time is {range}.")));
         for part in [self.freshness_table(), self.quorum_table(), self.versions_table()] {
             lines.extend((!part.is_empty()).then(String::new).into_iter().chain(part));
         }
@@ -121,12 +120,10 @@ impl StalenessReport {
     }
 
     fn all_notes(&self) -> Vec<String> {
-        let mut notes = self.notes.clone();
-        if u64::from(self.trials) * u64::from(1_000_000 - self.chance.per_million()) < 100 * 1_000_000 {
-            notes
-                .push(format!("Fewer than 100 trials lie beyond {}, so those times are rough.", self.chance));
-        }
-        notes
+        let (trials, chance) = (u64::from(self.trials), self.chance);
+        let is_rough = trials * u64::from(1_000_000 - chance.per_million()) < 100 * 1_000_000;
+        let rough = format!("Fewer than 100 trials lie beyond {chance}, so those times are rough.");
+        self.notes.iter().cloned().chain(is_rough.then_some(rough)).collect()
     }
 
     fn freshness_table(&self) -> Vec<String> {
@@ -182,9 +179,8 @@ impl StalenessReport {
         for row in &self.rows {
             let fresh = RangedFigure::fresh(&row.readings, SimDuration::ZERO).range(percent);
             let start = [row.sizes.read.to_string(), row.sizes.write.to_string(), fresh];
-            rows.push(
-                start.into_iter().chain(row.times(self.chance).map(|time| time.range(duration))).collect(),
-            );
+            let times = row.times(self.chance).map(|time| time.range(duration));
+            rows.push(start.into_iter().chain(times).collect());
         }
         if align(&rows).iter().any(|line| line.len() > WIDTH) {
             for row in &mut rows {
@@ -298,17 +294,11 @@ fn align(rows: &[Vec<String>]) -> Vec<String> {
 fn wrap(text: &str) -> Vec<String> {
     let mut lines = vec![String::new()];
     let parts = text.split_inclusive(", ").flat_map(|part| part.split_inclusive(". "));
-    for part in
-        parts.flat_map(
-            |part| if part.len() > WIDTH - 2 { part.split_inclusive(' ').collect() } else { vec![part] },
-        )
-    {
+    let is_long = |part: &str| part.len() > WIDTH - 2;
+    for part in parts.flat_map(|it| if is_long(it) { it.split_inclusive(' ').collect() } else { vec![it] }) {
+        let fits = |line: &str| line.chars().count() + part.trim_end().chars().count() <= WIDTH;
         match lines.last_mut() {
-            Some(line)
-                if line.is_empty() || line.chars().count() + part.trim_end().chars().count() <= WIDTH =>
-            {
-                line.push_str(part);
-            }
+            Some(line) if line.is_empty() || fits(line) => line.push_str(part),
             _ => lines.push(format!("  {part}")),
         }
     }

@@ -38,25 +38,17 @@ impl TrialPlan {
 
     /// The paper's model, for each of the `quorums`.
     pub(super) fn run_wars(self, model: &WarsModel, quorums: &[QuorumSizes]) -> Vec<QuorumHistograms> {
-        let samplers = share_out(
-            (self.count / batch_size()).into(),
-            self.threads,
-            || WarsSampler::new(model, quorums),
-            |sampler, batch| sampler.run_batch(self.seed, batch),
-        );
-        quorums
-            .iter()
-            .map(|sizes| merged(samplers.iter().map(|sampler| sampler.histograms(*sizes))))
-            .collect()
+        let (batches, new) = ((self.count / batch_size()).into(), || WarsSampler::new(model, quorums));
+        let samplers = share_out(batches, self.threads, new, |it, batch| it.run_batch(self.seed, batch));
+        let of_all = |sizes: &QuorumSizes| merged(samplers.iter().map(|sampler| sampler.histograms(*sizes)));
+        quorums.iter().map(of_all).collect()
     }
 
     /// The model of a preset.
     pub(super) fn run_coordinators(self, model: &CoordinatorModel) -> Result<QuorumHistograms, &'static str> {
-        let parts = share_out(
-            self.count.into(),
-            self.threads,
-            || Ok(QuorumHistograms::default()),
-            |part, trial| match (part.as_mut(), model.trial(self.seed, trial)) {
+        let empty = || Ok(QuorumHistograms::default());
+        let parts = share_out(self.count.into(), self.threads, empty, |part, trial| {
+            match (part.as_mut(), model.trial(self.seed, trial)) {
                 (Ok(histograms), Ok(result)) => {
                     histograms.visible_after.record(result.visible_after);
                     histograms.read_latency.record(result.read_latency);
@@ -64,8 +56,8 @@ impl TrialPlan {
                 }
                 (_, Err(why)) => *part = Err(why),
                 (Err(_), _) => {}
-            },
-        );
+            }
+        });
         parts.into_iter().collect::<Result<Vec<_>, _>>().map(|parts| merged(parts.into_iter()))
     }
 
@@ -94,19 +86,12 @@ impl TrialPlan {
         model: &CoordinatorModel,
         waits: &[SimDuration],
     ) -> Vec<ProbeCounts> {
-        let parts = share_out(
-            self.count.into(),
-            self.threads,
-            || vec![[0_u32; 4]; waits.len()],
-            |counts, run| {
-                let seed = Seed(self.seed.0.wrapping_add(run));
-                for (counts, outcome) in
-                    counts.iter_mut().zip(probe.run(seed, model.coordinators(self.seed, run), waits))
-                {
-                    counts[outcome as usize] += 1;
-                }
-            },
-        );
+        let zeros = || vec![[0_u32; 4]; waits.len()];
+        let parts = share_out(self.count.into(), self.threads, zeros, |counts, run| {
+            let seed = Seed(self.seed.0.wrapping_add(run));
+            let outcomes = probe.run(seed, model.coordinators(self.seed, run), waits);
+            counts.iter_mut().zip(outcomes).for_each(|(counts, outcome)| counts[outcome as usize] += 1);
+        });
         let counts = |wait: usize| {
             let sum = |outcome: ProbeOutcome| parts.iter().map(|part| part[wait][outcome as usize]).sum();
             ProbeCounts {
