@@ -24,9 +24,8 @@ pub(super) fn startup_text(server: &ServerInfo) -> String {
 
 /// Returns the name of the file. Each port has its own, because several servers may run.
 fn write_code(code: &str, port: &str) -> Result<String, String> {
-    let file = state_folder()
-        .ok_or("you have no home folder; set XDG_STATE_HOME")?
-        .join(format!("admin-code-{port}"));
+    let folder = state_folder().ok_or("you have no home folder; set XDG_STATE_HOME")?;
+    let file = folder.join(format!("admin-code-{port}"));
     let name = file.display().to_string();
     match write_whole_file(&file, &format!("{code}\n"), WriteMode::Private) {
         Ok(()) => Ok(name),

@@ -22,10 +22,9 @@ const MIN_RUNS: u64 = 16;
 pub(super) fn cures(args: &CuresArgs) -> CliResult {
     let scenario = apply_changes(load(&args.preset)?, &args.set)?;
     if scenario.script.is_empty() && scenario.workload.is_none() {
-        return Err(format!(
-            "error: nobody reads or writes in this preset\nhelp: give it a script, or random clients: laggard cures {} --set 'workload={{}}'",
-            shell_quote(&args.preset)
-        ));
+        let command = format!("laggard cures {} --set 'workload={{}}'", shell_quote(&args.preset));
+        let help = format!("give it a script, or random clients: {command}");
+        return Err(format!("error: nobody reads or writes in this preset\nhelp: {help}"));
     }
     // A preset refuses a change that its script contradicts. Another change may be in force already.
     let contents = |it: &Scenario| format!("{:?}", (&it.settings, &it.replicas, &it.clients, &it.script));

@@ -32,9 +32,8 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
     }
     if args.key.is_some() && matches!(format, None | Some(ExportFormat::Shiviz)) {
         let what = if format.is_none() { "a page" } else { "a ShiViz log" };
-        return Err(format!(
-            "error: {what} has every event, and --key picks operations\nhelp: leave --key out"
-        ));
+        let help = "leave --key out";
+        return Err(format!("error: {what} has every event, and --key picks operations\nhelp: {help}"));
     }
     let Some(format) = format else {
         let content = load_content(&args.preset, args.seed, &args.page)?;
@@ -45,10 +44,8 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
         ExportedRun::from_scenario(&scenario, seed, format)
     });
     if lab::is_cut_off(&run.timeline) {
-        print_error(&format!(
-            "warning: the run is too long, so the export ends at {}",
-            run.timeline.position().at
-        ));
+        let end = run.timeline.position().at;
+        print_error(&format!("warning: the run is too long, so the export ends at {end}"));
     }
     let key = args.key.as_deref();
     let text = run.text(format, key).map_err(|refused| export_error(&refused, key.unwrap_or_default()))?;

@@ -50,11 +50,8 @@ pub(super) fn heading_text(scenario: &Scenario, runs: &str) -> String {
     let Some(workload) = &scenario.workload else { return title };
     let [keys, clients] = [(workload.keys.len(), "key"), (scenario.clients.len(), "client")]
         .map(|(count, what)| pluralize(count as u64, what));
-    title
-        + &paragraph(&format!(
-            "Workload: an operation every {} on average, {} reads, {keys}, {clients}.",
-            workload.mean_interval, workload.reads
-        ))
+    let rate = format!("an operation every {} on average", workload.mean_interval);
+    title + &paragraph(&format!("Workload: {rate}, {} reads, {keys}, {clients}.", workload.reads))
 }
 
 /// Lines of at most the width of the output, except for longer words.
@@ -98,10 +95,8 @@ fn row_text(name: &str, figures: &str, width: Option<usize>) -> String {
     if name.width() > width {
         let first = wrap(name, cells(width)).into_iter().next().unwrap_or_default();
         let rest: Vec<&str> = name.split_whitespace().skip(first.split(' ').count()).collect();
-        let indented = wrap(&rest.join(" "), cells(width.saturating_sub(3)))
-            .into_iter()
-            .map(|line| format!("   {line}"));
-        lines = std::iter::once(first).chain(indented).collect();
+        let later = wrap(&rest.join(" "), cells(width.saturating_sub(3)));
+        lines = std::iter::once(first).chain(later.iter().map(|line| format!("   {line}"))).collect();
     }
     let beside = lines.iter().position(|line| line.width() <= width).unwrap_or(lines.len());
     lines.resize(lines.len().max(beside + 1), String::new());

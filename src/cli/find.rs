@@ -54,22 +54,15 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
             Ok(EXIT_NOT_FOUND)
         }
         SearchOutcome::Found { run, preset } => {
-            let text = format!(
-                "# Found in run {run}, then shortened, by\n#   {}\n\n{}",
-                command_line(args),
-                preset.text
-            );
+            let command = command_line(args);
+            let text = format!("# Found in run {run}, then shortened, by\n#   {command}\n\n{}", preset.text);
             if is_piped {
                 return write_output(&text, None);
             }
             print(&found_text(&search, run, &preset));
             let file = shell_quote(&save(&text, args, search.goal_name())?.to_string_lossy());
-            write_output(
-                &format!(
-                    "Saved. Watch it (n plays the script), or read every event:\n  laggard {file}\n  laggard run {file}\n"
-                ),
-                None,
-            )
+            print("Saved. Watch it (n plays the script), or read every event:\n");
+            write_output(&format!("  laggard {file}\n  laggard run {file}\n"), None)
         }
     }
 }
@@ -80,11 +73,8 @@ fn allowed_faults(names: &[String]) -> CliResult<Vec<FaultKind>> {
         FaultKind::ALL.into_iter().find(|fault| fault.name() == name).ok_or_else(|| {
             let near =
                 nearest(name, known).map_or_else(String::new, |near| format!("did you mean `{near}`? "));
-            format!(
-                "error: --faults {}: no such fault\nhelp: {near}write `none` alone, or some of {}",
-                quoted(name),
-                known.join(",")
-            )
+            let help = format!("{near}write `none` alone, or some of {}", known.join(","));
+            format!("error: --faults {}: no such fault\nhelp: {help}", quoted(name))
         })
     };
     match names {
@@ -108,13 +98,9 @@ fn run_with_progress(search: &ScriptSearch, runs: u64) -> Result<SearchOutcome, 
 
 fn found_text(search: &ScriptSearch, run: u64, preset: &FoundPreset) -> String {
     let steps: Vec<String> = preset.steps.iter().map(|step| format!("  - {step}\n")).collect();
-    format!(
-        "Found in run {run}: {}. Shortened to {}:\n\n{}\n{}\n\n",
-        search.goal_name(),
-        pluralize(preset.commands as u64, "command"),
-        steps.concat(),
-        preset.sentence,
-    )
+    let (goal, commands) = (search.goal_name(), pluralize(preset.commands as u64, "command"));
+    let (steps, sentence) = (steps.concat(), &preset.sentence);
+    format!("Found in run {run}: {goal}. Shortened to {commands}:\n\n{steps}\n{sentence}\n\n")
 }
 
 fn not_found_text(search: &ScriptSearch, runs: u64, cut_off: u64) -> String {
@@ -124,12 +110,10 @@ fn not_found_text(search: &ScriptSearch, runs: u64, cut_off: u64) -> String {
         0 => String::new(),
         count => format!("{} had too many events and ended early.\n", pluralize(count, "run")),
     };
-    format!(
-        "Not found in {}: {}. Allowed faults: {faults}.\n{cut_off}\
-         This proves nothing: the search tries only short random scripts.\n--runs and --seed try others.\n",
-        pluralize(runs, "run"),
-        search.goal_name(),
-    )
+    let (runs, goal) = (pluralize(runs, "run"), search.goal_name());
+    let advice =
+        "This proves nothing: the search tries only short random scripts.\n--runs and --seed try others.";
+    format!("Not found in {runs}: {goal}. Allowed faults: {faults}.\n{cut_off}{advice}\n")
 }
 
 /// The arguments that decide the result, fit for a comment.

@@ -67,11 +67,8 @@ fn find_files(args: &GradeArgs) -> CliResult<Vec<PathBuf>> {
         files.add(path.clone());
     }
     files.remove(Path::new(&args.challenge));
-    for path in &files.skipped {
-        print_error(&format!(
-            "warning: `{}` is not graded: it does not end in .yaml or .yml",
-            path_text(path)
-        ));
+    for path in files.skipped.iter().map(|path| path_text(path)) {
+        print_error(&format!("warning: `{path}` is not graded: it does not end in .yaml or .yml"));
     }
     if files.paths.is_empty() {
         return Err("error: there is no submission\nhelp: name YAML files, or folders that hold them".into());

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::{
     base::{RunPosition, Seed},
-    check::{Verdict, convergence_blocker},
+    check::{Tally, Verdict, convergence_blocker},
     classroom::course::{lesson_name, unintroduced_terms},
     lab::{self, ExpectationResult, LessonPrompt, Narrator, RunReport, TimePrecision},
     scenario::{Scenario, lesson_names},
@@ -67,16 +67,11 @@ fn print_summary(report: &RunReport) {
     let (simulation, ledger) = (report.timeline.simulation(), report.timeline.ledger());
     let (tally, lost) = (ledger.tally, ledger.lost_writes(simulation));
     let agree = if simulation.converged() { "converged" } else { "DIVERGED" };
-    print(&format!(
-        "{agree} at {}: {} writes, {} reads ({} stale), {lost} lost writes, {} failed; {} messages, {} died\n",
-        simulation.position().at,
-        tally.writes,
-        tally.reads,
-        tally.stale_reads,
-        tally.refused + tally.timed_out,
-        tally.sent,
-        tally.lost + tally.partition + tally.down,
-    ));
+    let Tally { writes, reads, stale_reads, sent, .. } = tally;
+    let (failed, died) = (tally.refused + tally.timed_out, tally.lost + tally.partition + tally.down);
+    let operations =
+        format!("{writes} writes, {reads} reads ({stale_reads} stale), {lost} lost writes, {failed} failed");
+    print(&format!("{agree} at {}: {operations}; {sent} messages, {died} died\n", simulation.position().at));
     if let Some(end) = convergence_blocker(simulation).filter(|_| !simulation.converged()) {
         print(&format!("  open     whether the replicas will agree, until {end}\n"));
     }
@@ -103,13 +98,9 @@ pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
         Verdict::Holds => format!("  holds    {}{place}", finding.what),
         Verdict::Unknown(why) => format!("  unknown  {}{place}: {why}", finding.what),
         Verdict::Violated(evidence) => {
-            let why = evidence.iter().map(|it| {
-                if it.at == RunPosition::default() {
-                    it.text.clone()
-                } else {
-                    format!("{} at {}", it.text, it.at)
-                }
-            });
+            let place_of =
+                |at| if at == RunPosition::default() { String::new() } else { format!(" at {at}") };
+            let why = evidence.iter().map(|it| format!("{}{}", it.text, place_of(it.at)));
             format!("  FAILS    {}{place}: {}", finding.what, why.collect::<Vec<_>>().join("; "))
         }
     }
@@ -147,10 +138,8 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
     let course: Vec<_> = course.into_iter().map(|(_, scenario)| scenario).collect();
     for early in unintroduced_terms(&course) {
         let [used, introduced] = [early.used_in, early.introduced_in].map(|place| &course[place].title);
-        let (name, sentence) = (early.term.name, &early.sentence);
-        print(&format!(
-            "FAILS    {used}: it speaks of \"{name}\" before {introduced} introduces that: {sentence}\n"
-        ));
+        let why = format!("it speaks of \"{}\" before {introduced} introduces that", early.term.name);
+        print(&format!("FAILS    {used}: {why}: {}\n", early.sentence));
         worst = worse_exit_code(worst, 1);
     }
     worst

@@ -9,7 +9,7 @@ use crate::{
     action::{AdminOrder, Command, KeyOperation, MessageFault},
     base::{KeyId, NodeId, Seed, WriteId},
     check::{ConsistencyChecker, PropertyVerdict, Verdict},
-    data::{self, CausalOrder, CrdtUpdate, KeyState},
+    data::{self, CausalOrder, CrdtUpdate, Version},
     export,
     lab::{self, RunReport, Timeline},
     protocol::{
@@ -61,12 +61,10 @@ fn verdicts(report: &RunReport) -> Vec<Value> {
     let history = (timeline.history(), timeline.generation());
     let line = |judged: PropertyVerdict| {
         let (verdict, evidence) = judged.verdict.name_and_evidence();
-        let evidence: Vec<Value> = evidence
-            .iter()
-            .map(|item| json!({"step": item.at.step, "at_ns": item.at.at.0, "text": item.text}))
-            .collect();
+        let evidence =
+            evidence.iter().map(|it| json!({"step": it.at.step, "at_ns": it.at.at.0, "text": it.text}));
         json!({"judged": judged.subject.name(simulation.keys()), "verdict": verdict, "says": judged.says,
-               "evidence": evidence})
+               "evidence": evidence.collect::<Value>()})
     };
     ConsistencyChecker::default().verdicts(history, ledger, simulation).into_iter().map(line).collect()
 }
@@ -74,13 +72,10 @@ fn verdicts(report: &RunReport) -> Vec<Value> {
 fn totals(report: &RunReport) -> Value {
     let (simulation, ledger) = (report.timeline.simulation(), report.timeline.ledger());
     let name = |node: &NodeId| &*simulation.scenario().replicas[node.index()].name;
-    let sides: Vec<Value> = ledger
-        .sides()
-        .map(|side| {
-            let replicas: Vec<&str> = side.replicas.iter().map(name).collect();
-            json!({"replicas": replicas, "answered": side.answered, "of": side.total})
-        })
-        .collect();
+    let sides = ledger.sides().map(|side| {
+        let replicas: Vec<&str> = side.replicas.iter().map(name).collect();
+        json!({"replicas": replicas, "answered": side.answered, "of": side.total})
+    });
     let (answered, all) = ledger.availability();
     let tally = ledger.tally;
     let write_outcomes = ledger.write_outcomes(simulation);
@@ -91,7 +86,7 @@ fn totals(report: &RunReport) -> Value {
         "converged": simulation.converged(), "settled": simulation.settled(),
         "reads": tally.reads, "stale_reads": tally.stale_reads, "writes": tally.writes,
         "refused": tally.refused, "timed_out": tally.timed_out,
-        "availability": {"answered": answered, "of": all, "sides": sides},
+        "availability": {"answered": answered, "of": all, "sides": sides.collect::<Value>()},
         "lost_writes": ledger.lost_writes(simulation),
         "acknowledged": {"visible": write_outcomes.visible, "superseded": write_outcomes.superseded, "overwritten": write_outcomes.overwritten,
                          "stranded": write_outcomes.stranded, "rolled_back": write_outcomes.rolled_back, "lost": write_outcomes.lost,
@@ -262,17 +257,16 @@ fn outcome_json(outcome: &OperationOutcome) -> Value {
         OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } => {
             line["write"] = write.to_string().into();
         }
-        OperationOutcome::Found(held) => line["versions"] = versions(held).into(),
+        OperationOutcome::Found(held) => {
+            line["versions"] = held.versions().iter().map(version_json).collect()
+        }
         _ => {}
     }
     line
 }
 
-fn versions(held: &KeyState) -> Vec<Value> {
-    held.versions()
-        .iter()
-        .map(|v| json!({"write": v.id.to_string(), "value": value_json(&v.value)}))
-        .collect()
+fn version_json(version: &Arc<Version>) -> Value {
+    json!({"write": version.id.to_string(), "value": value_json(&version.value)})
 }
 
 fn value_json(value: &data::Value) -> Value {

@@ -15,9 +15,8 @@ use super::{
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
     if preset == "-" {
-        return Err(
-            "error: with --linear standard input has the commands\nhelp: name the preset or its file".into(),
-        );
+        let help = "name the preset or its file";
+        return Err(format!("error: with --linear standard input has the commands\nhelp: {help}"));
     }
     let (scenario, seed) = load_with_seed(preset, args.seed)?;
     let mut linear = Repl::new(scenario, seed);

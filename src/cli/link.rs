@@ -29,9 +29,8 @@ pub(super) fn print_link(preset: &str, seed: Option<u64>, page: &PageArgs) -> Cl
     let (address, link) = (page.local_address(), RunLink::to_preset(&scenario, seed));
     print(&format!("{address}{link}\n"));
     if address == PAGE_FILE {
-        print_error(&format!(
-            "note: `assets/packages/make web` builds {PAGE_FILE}; --page URL names a page on the web"
-        ));
+        let note = format!("`assets/packages/make web` builds {PAGE_FILE}");
+        print_error(&format!("note: {note}; --page URL names a page on the web"));
     }
     Ok(0)
 }

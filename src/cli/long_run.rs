@@ -19,11 +19,9 @@ const PROGRESS_DELAY: Duration = Duration::from_secs(5);
 /// person at the terminal also hears that it goes on.
 pub(super) fn with_progress_message<T>(name: &str, scenario: &Scenario, work: impl FnOnce() -> T) -> T {
     if lab::workload_operations(scenario) > MANY_OPERATIONS {
-        let _ = writeln!(
-            io::stderr(),
-            "warning: {name} may take minutes: its workload asks for more than {MANY_OPERATIONS} operations\n\
-             help: give the workload an earlier `stop` or a lower `rate`; Ctrl-C ends the run"
-        );
+        let why = format!("its workload asks for more than {MANY_OPERATIONS} operations");
+        let help = "give the workload an earlier `stop` or a lower `rate`; Ctrl-C ends the run";
+        let _ = writeln!(io::stderr(), "warning: {name} may take minutes: {why}\nhelp: {help}");
     }
     if !io::stderr().is_terminal() {
         return work();

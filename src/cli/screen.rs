@@ -71,10 +71,8 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) ->
         course.push(name);
     }
     if course.is_empty() && !wanted.is_empty() {
-        return Err(
-            "error: this file lists no lesson\nhelp: a line each, such as `quorum` or `my-lesson.yaml`"
-                .into(),
-        );
+        let help = "a line each, such as `quorum` or `my-lesson.yaml`";
+        return Err(format!("error: this file lists no lesson\nhelp: {help}"));
     }
     let first = course.first().unwrap_or(&all[0]).clone();
     // One lesson is a start within the course; several are a course of their own.

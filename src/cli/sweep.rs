@@ -173,12 +173,8 @@ fn dropped_settings(preset: &Scenario, variants: &[SweepVariant]) -> String {
         let (_, system) = variant.settings.0.iter().find(|(path, _)| path == "system")?;
         let (mut dropped, kept) = (settings(preset), settings(&variant.scenario));
         dropped.retain(|key| !kept.contains(key));
-        (!dropped.is_empty()).then(|| {
-            paragraph(&format!(
-                "Not like for like: {system} plays without the preset's {}.",
-                dropped.join(", ")
-            ))
-        })
+        let text = format!("Not like for like: {system} plays without the preset's {}.", dropped.join(", "));
+        (!dropped.is_empty()).then(|| paragraph(&text))
     };
     variants.iter().filter_map(line).collect::<BTreeSet<_>>().into_iter().collect()
 }
@@ -188,14 +184,11 @@ fn variants(scenario: &Arc<Scenario>, axes: &[SweepAxis]) -> CliResult<Vec<Sweep
     let mut all = vec![VariantSettings::default()];
     for (index, SweepAxis { path, values }) in axes.iter().enumerate() {
         if axes[..index].iter().any(|earlier| earlier.path == *path) {
-            return Err(format!(
-                "error: --over {path} is given twice\nhelp: list all its values in one --over"
-            ));
+            let help = "list all its values in one --over";
+            return Err(format!("error: --over {path} is given twice\nhelp: {help}"));
         } else if all.len() * values.len() > SweepPlan::MAX_VARIANTS {
-            let limit = group_digits(SweepPlan::MAX_VARIANTS);
-            return Err(format!(
-                "error: --over gives more than {limit} combinations\nhelp: split it into several sweeps"
-            ));
+            let (limit, help) = (group_digits(SweepPlan::MAX_VARIANTS), "split it into several sweeps");
+            return Err(format!("error: --over gives more than {limit} combinations\nhelp: {help}"));
         }
         let with = |known: &VariantSettings, value: &String| {
             VariantSettings([&known.0[..], &[(path.clone(), value.clone())]].concat())
@@ -204,10 +197,8 @@ fn variants(scenario: &Arc<Scenario>, axes: &[SweepAxis]) -> CliResult<Vec<Sweep
     }
     let variant = |settings: VariantSettings| {
         let changed = apply_changes(Arc::clone(scenario), &settings.changes());
-        Ok(SweepVariant {
-            scenario: changed.map_err(|why| why.replacen("error: --set", "error: --over", 1))?,
-            settings,
-        })
+        let scenario = changed.map_err(|why| why.replacen("error: --set", "error: --over", 1))?;
+        Ok(SweepVariant { settings, scenario })
     };
     all.into_iter().map(variant).collect()
 }

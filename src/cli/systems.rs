@@ -31,17 +31,17 @@ pub(super) fn systems(name: Option<&str>, as_json: bool) -> CliResult {
         wanted.iter().map(|profile| with_sources(profile)).collect()
     } else {
         let table = side_by_side(&wanted);
-        if widest(&table) <= terminal_width() { table } else { one_by_one(&wanted) }
+        let widest = table.lines().map(|line| line.chars().count()).max().unwrap_or(0);
+        if widest <= terminal_width() { table } else { one_by_one(&wanted) }
     };
     write_output(&text, None)
 }
 
 fn unknown_system(name: &str) -> String {
     let names = || PROFILES.iter().map(|profile| profile.name);
-    let help = nearest(name, names()).map_or_else(
-        || format!("the systems are {}", names().map(quoted).collect::<Vec<_>>().join(", ")),
-        |near| format!("did you mean `laggard systems {near}`?"),
-    );
+    let all = || format!("the systems are {}", names().map(quoted).collect::<Vec<_>>().join(", "));
+    let help =
+        nearest(name, names()).map_or_else(all, |near| format!("did you mean `laggard systems {near}`?"));
     format!("error: no system is called {}\n{help}", quoted(name))
 }
 
@@ -54,10 +54,6 @@ fn terminal_width() -> usize {
         None if std::io::stdout().is_terminal() => terminal().unwrap_or(80),
         None => usize::MAX,
     }
-}
-
-fn widest(text: &str) -> usize {
-    text.lines().map(|line| line.chars().count()).max().unwrap_or(0)
 }
 
 /// A profile's value of a setting, marked if no document states it.
@@ -81,9 +77,7 @@ fn side_by_side(profiles: &[&SystemProfile]) -> String {
 
 fn one_by_one(profiles: &[&SystemProfile]) -> String {
     let block = |profile: &&SystemProfile| {
-        let rows = profile
-            .settings()
-            .map(|setting| vec![setting.short_path().to_owned(), cell(profile, &setting.path)]);
+        let rows = profile.settings().map(|it| vec![it.short_path().to_owned(), cell(profile, &it.path)]);
         format!("{} ({})\n{}\n", profile.name, profile.title, indented(&align(rows)))
     };
     profiles.iter().map(block).collect::<String>() + &legend()

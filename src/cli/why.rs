@@ -38,10 +38,8 @@ pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunAr
     if let Some(at) = at {
         let end = timeline.position().at;
         if at > end {
-            return Err(format!(
-                "error: --at {at}: the run is over at {end}, and nothing happens after that\n\
-                 help: name an earlier time, or leave --at out"
-            ));
+            let why = format!("the run is over at {end}, and nothing happens after that");
+            return Err(format!("error: --at {at}: {why}\nhelp: name an earlier time, or leave --at out"));
         }
         timeline.seek_time(at);
     }
@@ -95,9 +93,8 @@ fn parse_replica(simulation: &Simulation, what: &str) -> Result<DiagnosisSubject
     let node = scenario.node_named(name).ok_or_else(|| {
         let near = nearest(name, scenario.replicas.iter().map(|replica| &*replica.name));
         let near = near.map_or_else(String::new, |near| format!("did you mean {}? ", quoted(near)));
-        format!(
-            "that is no replica, and no write\nhelp: {near}a replica, a replica and a key as tokyo:cart, a write as w3, or last-read"
-        )
+        let help = "a replica, a replica and a key as tokyo:cart, a write as w3, or last-read";
+        format!("that is no replica, and no write\nhelp: {near}{help}")
     })?;
     let Some(key) = key else { return Ok(DiagnosisSubject::Replica(node, scenario.focus)) };
     let unknown =

@@ -6,7 +6,7 @@ use ratatui::{buffer::Buffer, layout::Size};
 use crate::{
     base::{KeyId, RunPosition, SimDuration, SimTime},
     cli::{
-        args::{ExportArgs, ThemeArg},
+        args::{ExportArgs, PictureArgs, ThemeArg},
         given::{export_error, load_with_seed, parse_time},
         long_run::with_progress_message,
         output::{CliResult, write_output},
@@ -52,8 +52,8 @@ impl PictureExport {
     fn of(args: &ExportArgs) -> CliResult<Self> {
         let time =
             |text: &Option<String>, flag| text.as_deref().map(|text| parse_time(text, flag)).transpose();
-        let (from, at, options) =
-            (time(&args.picture.from, "--from")?, time(&args.picture.at, "--at")?, render_options(args)?);
+        let (from, at) = (time(&args.picture.from, "--from")?, time(&args.picture.at, "--at")?);
+        let options = render_options(&args.picture)?;
         let (scenario, seed) = load_with_seed(&args.preset, args.seed)?;
         let report = with_progress_message(&args.preset, &scenario, || lab::run(&scenario, seed, |_, _| {}));
         let named =
@@ -61,9 +61,8 @@ impl PictureExport {
         let focus = args.key.as_deref().map_or(Ok(scenario.focus), named)?;
         let (from, at) = (from.unwrap_or_default(), at.unwrap_or(report.timeline.end().at));
         if from > at {
-            return Err(format!(
-                "error: --from {from} is later than the end, {at}\nhelp: begin earlier, or say with --at where to end"
-            ));
+            let help = "begin earlier, or say with --at where to end";
+            return Err(format!("error: --from {from} is later than the end, {at}\nhelp: {help}"));
         }
         Ok(Self { report, options, focus, from, at })
     }
@@ -88,10 +87,9 @@ pub(super) fn export_svg(args: &ExportArgs) -> CliResult {
     if let Some(text) = pictures.find(|text| text.len() <= MAX_BYTES) {
         return write_output(&text, args.output.as_deref());
     }
-    Err(format!(
-        "error: this part of the run takes more than {} kB in motion\nhelp: a shorter stretch (--from, --at), a smaller --size, or --format cast",
-        MAX_BYTES / 1_000
-    ))
+    let (limit, help) =
+        (MAX_BYTES / 1_000, "a shorter stretch (--from, --at), a smaller --size, or --format cast");
+    Err(format!("error: this part of the run takes more than {limit} kB in motion\nhelp: {help}"))
 }
 
 fn still_svg(export: &PictureExport) -> String {
@@ -119,17 +117,14 @@ fn animated_svg(export: &PictureExport, frame_interval: SimDuration) -> String {
     moving.render(length, &format!("laggard: {}, in motion", export.title()))
 }
 
-fn render_options(args: &ExportArgs) -> CliResult<RenderOptions> {
-    let size = args.picture.size.as_deref().map(parse_size).transpose()?.unwrap_or(DEFAULT_SIZE);
-    let theme =
-        Theme::new(args.picture.theme.and_then(ThemeArg::kind).unwrap_or(ThemeKind::Dark), ColourDepth::True);
+fn render_options(args: &PictureArgs) -> CliResult<RenderOptions> {
     Ok(RenderOptions {
-        size,
-        theme,
+        size: args.size.as_deref().map(parse_size).transpose()?.unwrap_or(DEFAULT_SIZE),
+        theme: Theme::new(args.theme.and_then(ThemeArg::kind).unwrap_or(ThemeKind::Dark), ColourDepth::True),
         glyphs: &UNICODE,
-        view: args.picture.view.unwrap_or(View::Cluster),
-        layout: args.picture.layout.unwrap_or(ClusterLayout::Grid),
-        big: if args.picture.big { Toggle::On } else { Toggle::Off },
+        view: args.view.unwrap_or(View::Cluster),
+        layout: args.layout.unwrap_or(ClusterLayout::Grid),
+        big: if args.big { Toggle::On } else { Toggle::Off },
     })
 }
 
@@ -140,10 +135,8 @@ fn parse_size(text: &str) -> CliResult<Size> {
         fits.then_some(size)
     };
     text.split_once(['x', '×']).and_then(parse).ok_or_else(|| {
-        let (text, Size { width, height }) = (quoted(text), MAX_SIZE);
-        format!(
-            "error: --size {text}: columns and rows are wanted\nhelp: such as 80x24, at most {width}x{height}"
-        )
+        let help = format!("such as 80x24, at most {}x{}", MAX_SIZE.width, MAX_SIZE.height);
+        format!("error: --size {}: columns and rows are wanted\nhelp: {help}", quoted(text))
     })
 }
 

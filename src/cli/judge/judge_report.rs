@@ -53,12 +53,9 @@ impl JudgeReport<'_> {
 
     pub(super) fn text(&self) -> String {
         let OutcomeCounts { ok, failed, unknown } = self.history.counts;
-        let mut text = format!(
-            "{}: {}, read as {}; {ok} operations ok, {failed} failed, {unknown} of unknown outcome",
-            self.name,
-            self.history.model.name(),
-            self.format.name()
-        );
+        let (name, model, format) = (self.name, self.history.model.name(), self.format.name());
+        let counts = format!("{ok} operations ok, {failed} failed, {unknown} of unknown outcome");
+        let mut text = format!("{name}: {model}, read as {format}; {counts}");
         if self.skipped > 0 {
             let is_etcd = self.format == HistoryFormat::Etcd;
             let which = if is_etcd { "that show no present value" } else { "that are no client's" };
