@@ -60,10 +60,8 @@ const MAX_CODE_LENGTH: usize = 32;
 
 /// New codes for this run of the program. The speaker may have chosen the code of the class.
 pub(super) fn generate_codes(chosen: Option<&str>) -> Result<AccessCodes, getrandom::Error> {
-    Ok(AccessCodes {
-        join: chosen.map_or_else(|| random_code(4), |chosen| Ok(chosen.to_owned()))?,
-        admin: random_code(12)?,
-    })
+    let join = chosen.map_or_else(|| random_code(4), |chosen| Ok(chosen.to_owned()))?;
+    Ok(AccessCodes { join, admin: random_code(12)? })
 }
 
 /// Checks a code that the speaker chooses for the class, and puts it into capitals.

@@ -164,11 +164,10 @@ impl From<JoinError> for HttpError {
     fn from(error: JoinError) -> Self {
         match error {
             JoinError::NoName => Self::bad_request("That is no name.", "Give letters or digits: ada."),
-            JoinError::Taken(free) => Self::new(
-                StatusCode::CONFLICT,
-                "Another participant has that name, or one that looks like it.",
-                format!("{free} is free."),
-            ),
+            JoinError::Taken(free) => {
+                let detail = "Another participant has that name, or one that looks like it.";
+                Self::new(StatusCode::CONFLICT, detail, format!("{free} is free."))
+            }
             JoinError::Full => PlaceRefusal::ClassFull.into(),
         }
     }

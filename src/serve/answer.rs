@@ -62,10 +62,8 @@ pub(crate) fn headers(operation: &RunOperation, snapshot: &Snapshot) -> Result<H
 /// As [`headers`], for an operation in a copy of the run. Its client and its writes mean nothing to a later request.
 pub(super) fn copy_headers(operation: &RunOperation, snapshot: &Snapshot) -> Result<HeaderMap, HttpError> {
     let all = headers(operation, snapshot)?;
-    Ok([REPLICA, TOOK]
-        .into_iter()
-        .filter_map(|name| all.get(&name).cloned().map(|value| (name, value)))
-        .collect())
+    let with_value = |name: HeaderName| all.get(&name).cloned().map(|value| (name, value));
+    Ok([REPLICA, TOOK].into_iter().filter_map(with_value).collect())
 }
 
 /// The writes that were made or found, by their names on the screen.
@@ -96,13 +94,12 @@ fn operation_error(operation: &RunOperation, outcome: &OperationOutcome, snapsho
         return HttpError::new(StatusCode::GATEWAY_TIMEOUT, format!("{reason}."), advice);
     }
     let detail = format!("{reason}. Nothing was done.");
-    if matches!(outcome, OperationOutcome::ConditionFailed { .. }) {
-        return HttpError::new(StatusCode::PRECONDITION_FAILED, detail, advice);
-    }
-    if *outcome == OperationOutcome::NotFound {
-        return HttpError::new(StatusCode::NOT_FOUND, detail, advice);
-    }
-    HttpError::temporary(detail, advice)
+    let status = match outcome {
+        OperationOutcome::ConditionFailed { .. } => StatusCode::PRECONDITION_FAILED,
+        OperationOutcome::NotFound => StatusCode::NOT_FOUND,
+        _ => return HttpError::temporary(detail, advice),
+    };
+    HttpError::new(status, detail, advice)
 }
 
 /// The client said how long it waits, and that time is over.

@@ -5,8 +5,7 @@
 //!   accept ──► a permit, or "too many" ──► requests, one after the other ──► close
 //! ```
 
-use std::collections::BTreeMap;
-use std::{future::poll_fn, net::IpAddr, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, future::poll_fn, net::IpAddr, sync::Arc, time::Duration};
 
 use axum::{
     Router,

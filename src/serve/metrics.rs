@@ -8,7 +8,8 @@ use axum::{
 };
 
 use super::service::ServiceState;
-use crate::{base::SimDuration, lab::Snapshot, sim::NodeStatus};
+use crate::base::{NodeId, SimDuration};
+use crate::lab::Snapshot;
 
 pub(super) async fn metrics(service: ServiceState) -> Response {
     let content_type = [(header::CONTENT_TYPE, "text/plain; version=0.0.4")];
@@ -22,15 +23,14 @@ fn metrics_text(snapshot: &Snapshot) -> String {
     let total = |count: u64| vec![(String::new(), count)];
     let dropped = [("loss", tally.lost), ("partition", tally.partition), ("down", tally.down)];
     let dropped = dropped.map(|(reason, count)| (format!("{{reason=\"{reason}\"}}"), count));
-    let by_replica = |is: &dyn Fn(usize) -> bool| {
-        let replicas = view.replicas.iter().enumerate().map(|(index, replica)| {
-            let name = replica.name.replace('\\', r"\\").replace('"', "\\\"");
-            (format!("{{replica=\"{name}\"}}"), u64::from(is(index)))
+    let by_replica = |is: fn(&Snapshot, NodeId) -> bool| {
+        let replicas = snapshot.node_ids().map(|node| {
+            let name = snapshot.replica_name(node).replace('\\', r"\\").replace('"', "\\\"");
+            (format!("{{replica=\"{name}\"}}"), u64::from(is(snapshot, node)))
         });
         replicas.collect()
     };
-    let is_up = |index: usize| view.replicas[index].status == NodeStatus::Up;
-    let is_stale = |index: usize| snapshot.convergence.staleness[index].is_some();
+    let (up, stale) = (by_replica(Snapshot::is_up), by_replica(Snapshot::is_stale));
     let metrics = [
         ("reads_total", "Reads that were answered.", total(tally.reads)),
         ("stale_reads_total", "Reads that missed an acknowledged write.", total(tally.stale_reads)),
@@ -41,12 +41,8 @@ fn metrics_text(snapshot: &Snapshot) -> String {
         ("messages_delivered_total", "Messages that arrived.", total(tally.delivered)),
         ("messages_dropped_total", "Messages that never arrived, by what stopped them.", dropped.to_vec()),
         ("partitions", "Partitions that stand.", total(view.partitions.len() as u64)),
-        ("replica_up", "Whether the replica handles messages.", by_replica(&is_up)),
-        (
-            "replica_stale",
-            "Whether it lacks an acknowledged write of the key on the screen.",
-            by_replica(&is_stale),
-        ),
+        ("replica_up", "Whether the replica handles messages.", up),
+        ("replica_stale", "Whether it lacks an acknowledged write of the key on the screen.", stale),
     ];
     let seconds = SimDuration(view.position.at.0).as_secs_f64();
     let mut text = format!(

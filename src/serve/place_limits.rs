@@ -124,11 +124,8 @@ impl PlaceLimits {
     pub(super) fn check(&self, address: Option<IpAddr>, resource: RunResource) -> Result<(), PlaceRefusal> {
         let share = if resource == RunResource::Key { 1_000 } else { 100 };
         let spent = address.and_then(|address| self.spent.get(&(address, resource)));
-        if spent.is_some_and(|spent| *spent >= share) {
-            Err(PlaceRefusal::Exhausted(resource))
-        } else {
-            Ok(())
-        }
+        let is_exhausted = spent.is_some_and(|spent| *spent >= share);
+        if is_exhausted { Err(PlaceRefusal::Exhausted(resource)) } else { Ok(()) }
     }
 
     pub(super) fn spend(&mut self, address: Option<IpAddr>, resource: RunResource) {

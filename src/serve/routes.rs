@@ -147,10 +147,9 @@ impl KeyRequest {
                 WritePrecondition::Version(write)
             }
             _ => {
-                return Err(HttpError::bad_request(
-                    "A write takes one condition: that nothing is there, or that a certain version is.",
-                    "Send If-None-Match: * or If-Match: ETAG.",
-                ));
+                let detail =
+                    "A write takes one condition: that nothing is there, or that a certain version is.";
+                return Err(HttpError::bad_request(detail, "Send If-None-Match: * or If-Match: ETAG."));
             }
         };
         if !self.service.snapshot().view.settings.protocol.has_conditional_writes() {

@@ -28,15 +28,13 @@ pub(super) fn operation_for_copy(
     access: PhoneAccess,
     class: &Arc<ClassState>,
 ) -> HttpResult<Option<CopyOperation>> {
+    use CausalContext::{Conditional, Vector};
     let is_read = *action == KeyOperation::Read;
     if let Some(owner) = class.present().find(|participant| *participant.name == *key) {
         if !is_read && caller.participant != Some(owner.number) {
             return Err(write_refusal("That key belongs to a participant.", caller, class));
         }
-        if let KeyOperation::Write {
-            context: CausalContext::Conditional(_) | CausalContext::Vector(_), ..
-        } = action
-        {
+        if matches!(action, KeyOperation::Write { context: Conditional(_) | Vector(_), .. }) {
             let advice = "Leave out If-Match, If-None-Match and Laggard-Context.";
             return Err(HttpError::bad_request("Your own key takes only plain writes.", advice));
         }
