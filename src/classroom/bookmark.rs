@@ -105,10 +105,8 @@ fn last_sentence(scenario: &Scenario, step: usize) -> Option<String> {
 fn absolute_name(preset: &str) -> String {
     let path = Path::new(preset);
     let absolute = path.is_file().then(|| std::path::absolute(path).ok()).flatten();
-    match absolute.filter(|_| builtin_text(preset).is_none()) {
-        Some(absolute) => absolute.to_string_lossy().into_owned(),
-        None => preset.to_owned(),
-    }
+    let absolute = absolute.filter(|_| builtin_text(preset).is_none());
+    absolute.as_deref().unwrap_or(path).to_string_lossy().into_owned()
 }
 
 fn bookmark_path() -> Option<PathBuf> {

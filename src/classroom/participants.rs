@@ -168,10 +168,8 @@ impl Classroom {
             if names.contains(&name) {
                 joined = Err(JoinError::Taken(names.free_variant(&name)));
             } else if class.present().count() < MAX_CLIENTS {
-                if class.participants.len() >= 2 * MAX_CLIENTS
-                    && let Some(oldest) =
-                        class.participants.iter().position(|participant| !participant.is_here())
-                {
+                let oldest_removed = class.participants.iter().position(|it| !it.is_here());
+                if let Some(oldest) = oldest_removed.filter(|_| class.participants.len() >= 2 * MAX_CLIENTS) {
                     class.participants.remove(oldest);
                 }
                 class.joined += 1;
@@ -374,18 +372,10 @@ impl ClassState {
 
     /// Sessions, then participants; the oldest of each first.
     pub fn places(&self) -> impl Iterator<Item = ClassPlace<'_>> {
-        let sessions = self.sessions.iter().map(|HttpSession { name, secret, address }| ClassPlace {
-            kind: PlaceKind::Session,
-            name,
-            secret,
-            address: *address,
-        });
-        sessions.chain(self.present().map(|Participant { name, token, address, .. }| ClassPlace {
-            kind: PlaceKind::Participant,
-            name,
-            secret: token,
-            address: *address,
-        }))
+        use PlaceKind::{Participant, Session};
+        let place = |kind, name, secret, address| ClassPlace { kind, name, secret, address };
+        let sessions = self.sessions.iter().map(move |it| place(Session, &*it.name, &*it.secret, it.address));
+        sessions.chain(self.present().map(move |it| place(Participant, &*it.name, &*it.token, it.address)))
     }
 
     /// True if the places and the cluster's other clients leave no room for one more client.

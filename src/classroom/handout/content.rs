@@ -34,12 +34,12 @@ pub struct HandoutContent {
     /// Every event of the run.
     pub events: Vec<EventLine>,
     report: RunReport,
-    /// For each step of the script.
-    focus_by_step: Vec<PictureFocus>,
+    /// For each step of the script: the key in its picture, and the request.
+    focus_by_step: Vec<(KeyId, PictureRequest)>,
 }
 
-/// The key in a picture, and the request in it: which client asks which replica.
-type PictureFocus = (KeyId, Option<(ClientId, NodeId)>);
+/// The request in a picture: which client asks which replica.
+type PictureRequest = Option<(ClientId, NodeId)>;
 
 /// A sentence, or a question.
 #[derive(Debug)]
@@ -162,11 +162,7 @@ impl HandoutContent {
     }
 
     /// Plays the run again and visits these moments, which are in order.
-    pub fn replay(
-        &self,
-        moments: &[RunMoment],
-        mut visit: impl FnMut(&Snapshot, Option<(ClientId, NodeId)>),
-    ) {
+    pub fn replay(&self, moments: &[RunMoment], mut visit: impl FnMut(RunMoment, &Snapshot, PictureRequest)) {
         let (mut run, mut snapshots) = (self.report.timeline.restarted(), SnapshotSeries::default());
         for moment in moments {
             run.replay_to(&self.report.timeline, moment.position());
@@ -182,7 +178,7 @@ impl HandoutContent {
                 snapshot.script.next = step + 1;
                 snapshot.operations = Arc::default();
             }
-            visit(&snapshot, request);
+            visit(*moment, &snapshot, request);
         }
     }
 
@@ -253,7 +249,7 @@ impl HandoutContent {
 }
 
 /// A step without a focus of its own keeps the last one.
-fn focus_by_step(scenario: &Scenario) -> Vec<PictureFocus> {
+fn focus_by_step(scenario: &Scenario) -> Vec<(KeyId, PictureRequest)> {
     let mut current = (scenario.focus, None);
     let focus_of = |step| {
         let focus = StepFocus::of(scenario, step);

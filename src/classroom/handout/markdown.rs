@@ -1,7 +1,6 @@
 //! The handout as Markdown. The answers, and everything that would give them away, are on a separate sheet.
 
-use std::collections::BTreeMap;
-use std::fmt::Write as _;
+use std::{collections::BTreeMap, fmt::Write as _};
 
 use ratatui::buffer::Buffer;
 use unicode_width::UnicodeWidthStr as _;
@@ -34,9 +33,8 @@ pub fn handout(content: &HandoutContent) -> String {
             let _ = writeln!(text, "{}  _{}_\n", escape_markdown(sentence), at.at);
             // If nothing has happened since the last picture, it would be the same.
             let is_new = !asks && last.replace(*at) != Some(*at);
-            text.extend(
-                comparison_picture(content, &item.line).or_else(|| is_new.then(|| pictures[at].clone())),
-            );
+            let picture = || is_new.then(|| pictures[at].clone());
+            text.extend(comparison_picture(content, &item.line).or_else(picture));
         }
     }
     if !asks {
@@ -122,12 +120,10 @@ fn pictures<'a>(
     content: &HandoutContent,
     lines: impl Iterator<Item = &'a NarrationLine>,
 ) -> BTreeMap<RunPosition, String> {
-    let positions: Vec<RunPosition> = lines.map(|line| line.at).collect();
-    let moments: Vec<RunMoment> = positions.iter().copied().map(RunMoment::At).collect();
-    let (mut pictures, mut positions) = (BTreeMap::new(), positions.iter());
-    content.replay(&moments, |snapshot, request| {
-        let picture = render_cluster(snapshot, request, plain_theme());
-        pictures.extend(positions.next().map(|position| (*position, code_block(&picture))));
+    let moments: Vec<RunMoment> = lines.map(|line| RunMoment::At(line.at)).collect();
+    let mut pictures = BTreeMap::new();
+    content.replay(&moments, |moment, snapshot, request| {
+        pictures.insert(moment.position(), code_block(&render_cluster(snapshot, request, plain_theme())));
     });
     pictures
 }

@@ -1,8 +1,7 @@
 //! One HTML file with a slider through the run. It fetches nothing. Without scripts each sentence has its own picture; with
 //! scripts one moving picture stands for all of them.
 
-use std::collections::BTreeMap;
-use std::fmt::Write as _;
+use std::{collections::BTreeMap, fmt::Write as _};
 
 use crate::{
     base::{RunPosition, SimDuration},
@@ -58,20 +57,17 @@ struct HandoutPage<'a> {
 impl<'a> HandoutPage<'a> {
     fn of(content: &'a HandoutContent, moments: Vec<RunMoment>) -> Self {
         let (mut frames, mut stills) = (FrameSequence::default(), BTreeMap::new());
-        let mut next = moments.iter();
-        content.replay(&moments, |snapshot, request| {
+        content.replay(&moments, |moment, snapshot, request| {
             let draw = |kind| render_cluster(snapshot, request, Theme::new(kind, ColourDepth::True));
             let frame = ThemedFrame { light: draw(ThemeKind::Light), dark: draw(ThemeKind::Dark) };
             frames.add(&frame);
-            if let Some(RunMoment::At(position)) = next.next() {
+            if let RunMoment::At(position) = moment {
                 let lines = describe_cluster(snapshot);
                 let lines: Vec<&str> = lines.iter().map(|line| line.trim_end_matches('.')).collect();
-                let still = format!(
-                    "<p class=\"heard\">{}.</p><figure class=\"still\" aria-hidden=\"true\">{}</figure>",
-                    escape_xml(&lines.join(". ")),
-                    frames.still(&frame, "")
-                );
-                stills.insert(*position, still);
+                let heard = format!("<p class=\"heard\">{}.</p>", escape_xml(&lines.join(". ")));
+                let still = frames.still(&frame, "");
+                let figure = format!("<figure class=\"still\" aria-hidden=\"true\">{still}</figure>");
+                stills.insert(position, heard + &figure);
             }
         });
         let figure = |line| Some((line, comparison_figure(&content.comparison(line)?, &mut frames)));
@@ -166,12 +162,8 @@ impl<'a> HandoutPage<'a> {
         let correct = question.correct_choice().map(|choice| choice.letter);
         for choice in &question.choices {
             let class = if correct == Some(choice.letter) { " class=\"right\"" } else { "" };
-            let _ = write!(
-                text,
-                "<label{class}><input type=\"radio\" name=\"q{number}\"><span>{}: {}</span></label>",
-                choice.letter,
-                escape_xml(&choice.text)
-            );
+            let words = format!("<span>{}: {}</span>", choice.letter, escape_xml(&choice.text));
+            let _ = write!(text, "<label{class}><input type=\"radio\" name=\"q{number}\">{words}</label>");
         }
         text.extend(["</fieldset>", still]);
         let reason_at = question.reason.as_ref().map(|reason| reason.at);
@@ -215,13 +207,9 @@ impl<'a> HandoutPage<'a> {
             String::from("<details id=\"events\"><summary>Everything that happened</summary><table>");
         for event in self.content.events.iter().take(MAX_EVENTS) {
             let frame = self.frame_index(event.at);
-            let _ = write!(
-                text,
-                "\n<tr data-at=\"{frame}\"><td><a class=\"when\" href=\"#t={}\">{}</a></td><td>{}</td></tr>",
-                self.names[frame],
-                event.at.at,
-                escape_xml(&event.text)
-            );
+            let link = format!("<a class=\"when\" href=\"#t={}\">{}</a>", self.names[frame], event.at.at);
+            let words = escape_xml(&event.text);
+            let _ = write!(text, "\n<tr data-at=\"{frame}\"><td>{link}</td><td>{words}</td></tr>");
         }
         text += "</table>";
         let hidden = self.content.events.len().saturating_sub(MAX_EVENTS);

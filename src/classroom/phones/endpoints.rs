@@ -157,13 +157,11 @@ pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Byt
     let (snapshot, class) = (service.snapshot(), service.class.state());
     let is_own_key = own || (write.is_some() && snapshot.script.phones == PhoneAccess::OwnKey);
     let shown = snapshot.key_or_focus(&class.screen.key);
+    let kind = snapshot.view.settings.kind(shown);
     let action = match write.as_deref().map(str::trim) {
         None => KeyOperation::Read,
         Some(text) if is_own_key => parse_operation(ValueKind::Value, check_value(text)?)?,
-        Some(text) => parse_operation(
-            snapshot.view.settings.kind(shown),
-            &format_typed(&snapshot, shown, check_value(text)?),
-        )?,
+        Some(text) => parse_operation(kind, &format_typed(&snapshot, shown, check_value(text)?))?,
     };
     let key = if is_own_key { &*participant.name } else { snapshot.key_name(shown) };
     let done = service.run_operation(&request, key, action).await?;

@@ -6,15 +6,12 @@ use crate::{
     classroom::participants::{Classroom, Participant, ParticipantStatus},
     serve::{
         access::{TOKEN_COOKIE, cookie},
-        problem::HttpError,
+        problem::{HttpError, HttpResult},
     },
 };
 
 /// The participant with the request's cookie, if it has one. An error if the speaker has removed this participant.
-pub(crate) fn find_participant(
-    class: &Classroom,
-    headers: &HeaderMap,
-) -> Result<Option<Participant>, HttpError> {
+pub(crate) fn find_participant(class: &Classroom, headers: &HeaderMap) -> HttpResult<Option<Participant>> {
     let state = class.state();
     let participant = cookie(headers, TOKEN_COOKIE).and_then(|token| state.by_token(token));
     if participant.is_some_and(|participant| participant.status == ParticipantStatus::Removed) {
@@ -24,7 +21,7 @@ pub(crate) fn find_participant(
     Ok(participant.cloned())
 }
 
-pub(super) fn require_participant(class: &Classroom, headers: &HeaderMap) -> Result<Participant, HttpError> {
+pub(super) fn require_participant(class: &Classroom, headers: &HeaderMap) -> HttpResult<Participant> {
     find_participant(class, headers)?.ok_or_else(|| {
         let advice = "Join first, by a name: POST /join.";
         HttpError::new(StatusCode::FORBIDDEN, "Nobody knows who you are.", advice)

@@ -9,7 +9,7 @@ use crate::{
     base::SimTime,
     check::run_history::{RunOperation, Standing},
     classroom::participants::{AnswerState, ClassState, NameVisibility, Participant, ParticipantStatus},
-    data::ValueKind,
+    data::{Value, ValueKind},
     lab::{Snapshot, offers},
     scenario::file::PhoneAccess,
     serve::{answer, service::ClusterService},
@@ -35,10 +35,9 @@ pub(super) fn phone_state(
         _ if is_story => OWN_KEY_OFFERS.map(str::to_owned).into(),
         ValueKind::GrowCounter => vec!["+1".into()],
         ValueKind::Counter => vec!["+1".into(), "-1".into()],
-        ValueKind::Value | ValueKind::Register(_) | ValueKind::Set => offers(snapshot, key, MAX_SUGGESTIONS)
-            .iter()
-            .map(|value| compact_value(&value.to_string()).into())
-            .collect(),
+        ValueKind::Value | ValueKind::Register(_) | ValueKind::Set => {
+            offers(snapshot, key, MAX_SUGGESTIONS).iter().map(short_text).collect()
+        }
     };
     let question = class.question.as_ref().map(|question| {
         let choices = question.choices.iter().map(|choice| compact_value(&choice.text)).collect::<Vec<_>>();
@@ -73,6 +72,10 @@ pub(super) fn phone_state(
     })
 }
 
+fn short_text(value: &Value) -> String {
+    compact_value(&value.to_string()).into()
+}
+
 /// A participant's last operations, newest first.
 fn latest_operations(
     participant: &Participant,
@@ -83,9 +86,8 @@ fn latest_operations(
     let client = participant.client(&snapshot.view);
     let operations = snapshot.operations.operations.iter().rev().take(MAX_SEARCHED);
     let own = operations.filter(|operation| Some(operation.client) == client).take(MAX_OPERATIONS);
-    let mut all: Vec<(SimTime, Json)> = own
-        .map(|operation| (operation.invoked.at.at, operation_json(operation, snapshot, class.revealed)))
-        .collect();
+    let own = own.map(|it| (it.invoked.at.at, operation_json(it, snapshot, class.revealed)));
+    let mut all: Vec<(SimTime, Json)> = own.collect();
     let copied = copied.of(participant.number, class);
     all.extend(copied.iter().map(|listed| (listed.at, listed_json(listed, snapshot, class.revealed))));
     all.sort_by_key(|(at, _)| Reverse(*at));
@@ -105,12 +107,11 @@ pub(super) fn listed_json(listed: &ListedOperation, snapshot: &Snapshot, reveale
 /// One operation as its client knows it. `truth` is the newest value; only operations up to `revealed` have it.
 fn operation_json(operation: &RunOperation, snapshot: &Snapshot, revealed: Option<SimTime>) -> Json {
     let value = match operation.act.argument() {
-        Some(value) => compact_value(&value.to_string()).into(),
+        Some(value) => short_text(&value),
         None if !operation.answer.as_ref().is_some_and(OperationOutcome::is_ok) => String::new(),
         None => {
             let versions = operation.versions().iter().filter(|version| !version.value.is_tombstone());
-            let values: Vec<String> =
-                versions.map(|version| compact_value(&version.value.to_string()).into()).collect();
+            let values: Vec<String> = versions.map(|version| short_text(&version.value)).collect();
             if values.is_empty() { "nothing".to_owned() } else { values.join(" + ") }
         }
     };
@@ -121,7 +122,7 @@ fn operation_json(operation: &RunOperation, snapshot: &Snapshot, revealed: Optio
             let operations = snapshot.operations.operations.iter().rev();
             let mut writes = operations.filter_map(|operation| operation.accepted.as_ref());
             let newest = writes.find(|accepted| Some(&accepted.version.id) == newest)?;
-            Some(compact_value(&newest.version.value.to_string()).into())
+            Some(short_text(&newest.version.value))
         }
         Standing::Waiting | Standing::Acknowledged | Standing::Refused | Standing::Unknown => None,
     };
