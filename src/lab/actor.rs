@@ -16,6 +16,7 @@ use std::{sync::Arc, time::Duration};
 use serde::Serialize;
 use tokio::{
     sync::{mpsc, oneshot, watch},
+    task::JoinHandle,
     time::Instant,
 };
 
@@ -114,10 +115,7 @@ impl ActorHandle {
 }
 
 /// Starts the actor on the present runtime, without a journal. It ends when every handle is gone.
-pub fn spawn(
-    scenario: Arc<Scenario>,
-    start: LaboratoryOptions,
-) -> (ActorHandle, tokio::task::JoinHandle<()>) {
+pub fn spawn(scenario: Arc<Scenario>, start: LaboratoryOptions) -> (ActorHandle, JoinHandle<()>) {
     spawn_with_journal(scenario, start, JournalWriter::default())
 }
 
@@ -125,7 +123,7 @@ pub fn spawn_with_journal(
     scenario: Arc<Scenario>,
     start: LaboratoryOptions,
     journal: JournalWriter,
-) -> (ActorHandle, tokio::task::JoinHandle<()>) {
+) -> (ActorHandle, JoinHandle<()>) {
     let mut actor = Actor::new(Laboratory::in_slices(scenario, start), journal);
     let (requests, inbox) = mpsc::unbounded_channel();
     let (messages, questions) = mpsc::unbounded_channel();

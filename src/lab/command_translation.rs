@@ -97,10 +97,8 @@ fn unknown(kind: &'static str, name: &str) -> SkipReason {
 fn names_an_event(command: &Command) -> bool {
     use CausalContext::{Conditional, Vector};
     let Command::Submit(operation) = command else { return matches!(command, Command::Message { .. }) };
-    matches!(
-        operation.action,
-        KeyOperation::Write { context: Vector(_) | Conditional(WritePrecondition::Version(_)), .. }
-    )
+    let KeyOperation::Write { context, .. } = &operation.action else { return false };
+    matches!(context, Vector(_) | Conditional(WritePrecondition::Version(_)))
 }
 
 fn nodes_of(command: &mut Command) -> Vec<&mut NodeId> {

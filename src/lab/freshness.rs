@@ -134,15 +134,13 @@ impl ForecastCache {
     pub(super) fn of(&mut self, timeline: &Timeline, key: KeyId) -> Arc<ForecastResult> {
         let simulation = timeline.simulation();
         let (settings, network) = (simulation.settings(), simulation.network());
-        if let Some((known, links, of, forecast)) = &self.0
-            && *of == key
-            && known == settings
-            && links.has_same_delays(network)
-        {
-            return Arc::clone(forecast);
-        }
-        let forecast = Arc::new(StalenessForecast::of(simulation, key, timeline.seed()));
-        self.0 = Some((settings.clone(), network.clone(), key, Arc::clone(&forecast)));
-        forecast
+        self.0.take_if(|(known, links, of, _)| {
+            *of != key || known != settings || !links.has_same_delays(network)
+        });
+        let (.., forecast) = self.0.get_or_insert_with(|| {
+            let forecast = StalenessForecast::of(simulation, key, timeline.seed());
+            (settings.clone(), network.clone(), key, Arc::new(forecast))
+        });
+        Arc::clone(forecast)
     }
 }

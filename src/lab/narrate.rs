@@ -190,12 +190,11 @@ impl Narrator<'_> {
 
     /// Why a replica kept one of two versions.
     fn overwrite_reason(self, event: &EventKind) -> OverwriteReason {
+        use CausalOrder::{After, Before, Concurrent, Same};
         let (winner, loser, relation) = match event {
-            Stored {
-                write,
-                over: Some((loser, relation @ (CausalOrder::Concurrent | CausalOrder::Before))),
-                ..
-            } => (*write, *loser, *relation),
+            Stored { write, over: Some((loser, relation @ (Concurrent | Before))), .. } => {
+                (*write, *loser, *relation)
+            }
             Rejected { write, winner, relation, .. } => (*winner, *write, *relation),
             _ => return OverwriteReason::Same,
         };
@@ -208,11 +207,9 @@ impl Narrator<'_> {
         // Replicas compare the contexts of two writes; the ledger knows their clients and the clocks, too.
         match (ledger.overwrite_reason(winner, loser), relation) {
             (Some(LossReason::Rewritten), _) => OverwriteReason::SameClient,
-            (Some(LossReason::ClockSkew), _) | (_, CausalOrder::Before | CausalOrder::After) => {
-                OverwriteReason::Later { equal_stamps }
-            }
-            (_, CausalOrder::Concurrent) => OverwriteReason::Concurrent { equal_stamps },
-            (_, CausalOrder::Same) => OverwriteReason::Same,
+            (Some(LossReason::ClockSkew), _) | (_, Before | After) => OverwriteReason::Later { equal_stamps },
+            (_, Concurrent) => OverwriteReason::Concurrent { equal_stamps },
+            (_, Same) => OverwriteReason::Same,
         }
     }
 

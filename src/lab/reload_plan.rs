@@ -64,9 +64,7 @@ impl ReloadPlan {
     /// The moment of the new run that stands for one of the old run.
     pub(super) fn shifted(&self, moment: RunPosition) -> RunPosition {
         let (old, new) = self.anchor;
-        RunPosition {
-            step: new.step + moment.step.saturating_sub(old.step),
-            at: new.at + moment.at.since(old.at),
-        }
+        let (steps, time) = (moment.step.saturating_sub(old.step), moment.at.since(old.at));
+        RunPosition { step: new.step + steps, at: new.at + time }
     }
 }

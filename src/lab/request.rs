@@ -78,14 +78,7 @@ pub enum LaboratoryRequest {
 impl LaboratoryRequest {
     /// False if it changes only the contents of snapshots.
     pub(super) fn changes_the_run(&self) -> bool {
-        !matches!(
-            self,
-            Self::CancelReplay
-                | Self::Frame
-                | Self::Explain(_)
-                | Self::TryCures
-                | Self::ToggleLuckCurve
-                | Self::Track(_)
-        )
+        use LaboratoryRequest::{CancelReplay, Explain, Frame, ToggleLuckCurve, Track, TryCures};
+        !matches!(self, CancelReplay | Frame | Explain(_) | TryCures | ToggleLuckCurve | Track(_))
     }
 }

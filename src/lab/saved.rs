@@ -58,14 +58,12 @@ pub fn encode_session(
     }
     steps += &last_line(end);
     let keys: Vec<&str> = scenario.keys.iter().map(|key| &**key).collect();
+    let (world, keys, Seed(number)) = (session_world(&scenario.text), to_inline_yaml(&keys), seed);
     let text = format!(
-        "{}\nseed: {}\nkeys: {}\nscript:\n\
+        "{world}\nseed: {number}\nkeys: {keys}\nscript:\n\
          {INDENT}# A saved session. Each step comes at its very moment: change one, and the later ones may mean\n\
          {INDENT}# something else. What the preset expected and claimed of its own script is left out.\n\
-         {steps}",
-        session_world(&scenario.text),
-        seed.0,
-        to_inline_yaml(&keys),
+         {steps}"
     );
     check_replay(&text, scenario, seed, log)?;
     Ok(text)

@@ -367,13 +367,11 @@ fn matching_choices(step: &ScriptStep, timeline: &Timeline) -> &'static [&'stati
 }
 
 fn perform(step: &ScriptStep, timeline: &mut Timeline) -> Result<(), String> {
-    match &step.action {
-        StepAction::Do(command) | StepAction::Request { command, .. } => timeline
-            .apply(command.clone(), CommandSource::Script(step.line))
-            .map_err(|refused| refused.to_string()),
-        StepAction::Compare(change) => timeline.simulation().scenario().with_changes(&change.set).map(drop),
-        _ => Ok(()),
+    if let StepAction::Compare(change) = &step.action {
+        return timeline.simulation().scenario().with_changes(&change.set).map(drop);
     }
+    let Some(command) = step_command(step) else { return Ok(()) };
+    timeline.apply(command.clone(), CommandSource::Script(step.line)).map_err(|refused| refused.to_string())
 }
 
 /// The end of a step that performed its action at `since`.

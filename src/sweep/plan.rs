@@ -157,11 +157,8 @@ impl SweepPlan {
 
     /// Tells sweeps apart by presets, settings, seeds and the version of the program (FNV-1a).
     pub(super) fn digest(&self) -> u64 {
-        let add = |digest: u64, text: &str| {
-            text.bytes()
-                .chain([0])
-                .fold(digest, |sum, byte| (sum ^ u64::from(byte)).wrapping_mul(0x100_0000_01B3))
-        };
+        let mix = |sum: u64, byte: u8| (sum ^ u64::from(byte)).wrapping_mul(0x100_0000_01B3);
+        let add = |digest: u64, text: &str| text.bytes().chain([0]).fold(digest, mix);
         let start = add(0xCBF2_9CE4_8422_2325, &format!("{} {}", env!("CARGO_PKG_VERSION"), self.seeds));
         self.variants.iter().fold(start, |digest, SweepVariant { settings, scenario }| {
             // The commands of a journal are no part of its text.

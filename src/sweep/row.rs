@@ -85,9 +85,8 @@ impl RowFormat {
             begin(text, count.column().0);
             let _ = write!(text, "{}", row.figures[count]);
         }
-        for (latencies, [total, slowest, all]) in
-            [&row.figures.reads, &row.figures.writes].iter().zip(LATENCY_COLUMNS)
-        {
+        let histograms = [&row.figures.reads, &row.figures.writes];
+        for (latencies, [total, slowest, all]) in histograms.into_iter().zip(LATENCY_COLUMNS) {
             for (name, time) in [(total.0, latencies.total()), (slowest.0, latencies.slowest())] {
                 begin(text, name);
                 write_millis(text, time, ".0");

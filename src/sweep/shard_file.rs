@@ -156,9 +156,8 @@ fn valid_part(plan: &SweepPlan, file: File) -> ValidPart {
     let (mut reader, mut line, mut runs, mut bytes) = (BufReader::new(file), Vec::new(), 0, 0);
     while runs < plan.runs() && reader.by_ref().take(MAX_LINE).read_until(b'\n', &mut line).is_ok() {
         let (seed, variant) = plan.run_at(runs);
-        if !parse_row(&line)
-            .is_some_and(|(row, it)| row.seed == seed && it == plan.variants[variant].settings)
-        {
+        let expected = &plan.variants[variant].settings;
+        if !parse_row(&line).is_some_and(|(row, settings)| row.seed == seed && settings == *expected) {
             break;
         }
         (runs, bytes) = (runs + 1, bytes + line.len() as u64);

@@ -1,8 +1,7 @@
 //! Causal past and future of one event (Lamport 1978). Causes spread along the lane of a replica or a client, and along
 //! messages, requests and answers.
 
-use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::{cmp::Reverse, collections::BTreeMap};
 
 use crate::base::{ClientId, NodeId};
 

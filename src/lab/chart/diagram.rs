@@ -1,8 +1,7 @@
 //! The parts of a space-time diagram. The values that replicas showed come from the facts about stored writes; the
 //! ledger tells since when a value was stale.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
 use crate::{
     action::{NodeStatus, OperationKind},
@@ -169,7 +168,7 @@ impl SpaceTimeDiagram {
         for bar in &mut self.bars {
             bar.to = bar.to.filter(|to| *to <= now);
         }
-        for lane in self.visible_values.iter_mut().chain(self.others.iter_mut().map(|(_, lane)| lane)) {
+        for lane in self.visible_values.iter_mut().chain(self.others.values_mut()) {
             lane.retain(|shown| shown.from <= now);
             for shown in lane {
                 shown.stale_since = shown.stale_since.filter(|since| *since <= now);

@@ -8,7 +8,7 @@ use super::{
     turn::{TurnSubject, UpcomingEvent},
 };
 use crate::{
-    action::OperationKind,
+    action::OperationKind::{self, Read, Write},
     base::SimDuration,
     check::{pluralize, run_history::RunOperation},
     scenario::{Scenario, file::CureConfig},
@@ -82,8 +82,7 @@ pub(super) fn calm_prices(start: &GameRun, cured: &GameRun) -> Vec<String> {
 /// What got worse for the clients from one run to another, as parts of a sentence.
 pub(super) fn prices(before: &GameRun, after: &GameRun) -> Vec<String> {
     let mut prices = Vec::new();
-    for (kind, noun, lack) in [(OperationKind::Write, "write", "OK"), (OperationKind::Read, "read", "answer")]
-    {
+    for (kind, noun, lack) in [(Write, "write", "OK"), (Read, "read", "answer")] {
         let [(old_failed, old_time), (failed, time)] = [before, after].map(|run| service(run, kind));
         if failed > old_failed {
             let verb = if failed - old_failed == 1 { "gets" } else { "get" };

@@ -106,11 +106,9 @@ impl GameSession {
             GameChoice::Pass | GameChoice::Move(_) if is_playing => {
                 let here = self.positions.last().filter(|here| !here.offers().is_empty())?;
                 let from = here.run.timeline.position().at;
-                self.go_to(if let GameChoice::Move(it) = choice {
-                    here.play(it)
-                } else {
-                    here.clone().pass()
-                });
+                let next =
+                    if let GameChoice::Move(it) = choice { here.play(it) } else { here.clone().pass() };
+                self.go_to(next);
                 return Some(from);
             }
             GameChoice::Undo if is_playing && self.positions.len() > 1 => drop(self.positions.pop()),

@@ -87,28 +87,22 @@ impl JournalWriter {
         self.follow_run(laboratory);
         self.begin(laboratory);
         self.record(laboratory);
-        let reserve = |file: &mut JournalFile, unwritten: &mut String| {
-            file.reserve((unwritten.len() + REQUEST_BYTES) as u64)
-        };
-        self.write(reserve, "the server refuses writes")
+        let consequence = "the server refuses writes";
+        self.write(consequence, |file, unwritten| file.reserve((unwritten.len() + REQUEST_BYTES) as u64))
     }
 
     /// Appends everything that has changed.
     pub(in crate::lab) fn append(&mut self, laboratory: &mut Laboratory) {
         self.follow_run(laboratory);
         let has_story = || !laboratory.story_progress().performed.is_empty();
-        if !laboratory.timeline().log().is_empty()
-            || has_story()
-            || self.class.state().present().next().is_some()
-        {
+        let has_class = || self.class.state().present().next().is_some();
+        if !laboratory.timeline().log().is_empty() || has_story() || has_class() {
             self.begin(laboratory);
         }
         self.record(laboratory);
-        let append = |file: &mut JournalFile, unwritten: &mut String| {
-            file.append(unwritten).map(|()| unwritten.clear())
-        };
+        let append = |file: &mut JournalFile, text: &mut String| file.append(text).map(|()| text.clear());
         let is_complete = self.journal.as_ref().is_none_or(|journal| journal.unwritten.is_empty());
-        let is_complete = is_complete || self.write(append, "a kill would lose the last commands").is_ok();
+        let is_complete = is_complete || self.write("a kill would lose the last commands", append).is_ok();
         if let Some(journal) = self.journal.as_mut().filter(|_| is_complete) {
             journal.written_steps = laboratory.timeline().end().step;
             self.superseded.take().into_iter().for_each(JournalFile::remove);
@@ -180,9 +174,10 @@ impl JournalWriter {
     /// warning names the `consequence`.
     fn write(
         &mut self,
-        action: impl FnOnce(&mut JournalFile, &mut String) -> io::Result<()>,
         consequence: &str,
+        action: impl FnOnce(&mut JournalFile, &mut String) -> io::Result<()>,
     ) -> Result<(), String> {
+        use ErrorKind::{FileTooLarge, QuotaExceeded, StorageFull};
         let (Some(folder), Some(journal)) = (&self.folder, &mut self.journal) else { return Ok(()) };
         let file = match &mut journal.file {
             Some(file) => Ok(file),
@@ -196,10 +191,7 @@ impl JournalWriter {
             return Ok(());
         };
         let why = describe_io_error(&error);
-        let is_full = matches!(
-            error.kind(),
-            ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge
-        );
+        let is_full = matches!(error.kind(), StorageFull | QuotaExceeded | FileTooLarge);
         // A read-only home or container never has room, and the laboratory must work there.
         let gives_up = journal.file.is_none() && !is_full;
         let consequence = if gives_up { "a kill would lose this session" } else { consequence };

@@ -79,10 +79,8 @@ impl ActiveDiagnoses {
         {
             let now = moment(timeline);
             let known = known.filter(|(moment, about, _)| *moment == now && *about == subject);
-            let (.., diagnosis) = self.subject.insert(known.unwrap_or_else(|| {
-                let diagnosis = Diagnosis::new(timeline, &subject);
-                (now, subject, diagnosis)
-            }));
+            let diagnosis = known.map_or_else(|| Diagnosis::new(timeline, &subject), |(.., known)| known);
+            let (.., diagnosis) = self.subject.insert((now, subject, diagnosis));
             diagnosis.advance(DIAGNOSIS_SLICE);
         }
     }

@@ -298,13 +298,9 @@ impl Laboratory {
     /// Performs the next step if it is due. Else time passes until `due`, or until the exact moment that is awaited. The
     /// wall clock wakes the actor late, and a script's durations must not grow by that.
     fn step(&mut self, due: SimTime) -> bool {
-        match &self.run_until {
-            Some(
-                RunUntil { target: target @ RunTarget::Moment(_), .. }
-                | RunUntil { target, by_script: true, .. },
-            ) => target.advance(&mut self.timeline, due),
-            _ => RunTarget::Time(due).advance(&mut self.timeline, due),
-        }
+        let is_exact = |it: &&RunUntil| it.by_script || matches!(it.target, RunTarget::Moment(_));
+        let exact = self.run_until.as_ref().filter(is_exact).map(|it| &it.target);
+        exact.unwrap_or(&RunTarget::Time(due)).advance(&mut self.timeline, due)
     }
 }
 

@@ -121,19 +121,14 @@ impl SearchGoal {
             }
             _ => return None,
         };
-        let mut newest_first = reached.ledger().anomalies().iter().rev().map(Arc::as_ref);
-        newest_first
-            .find(|it| it.kind == kind && (client.is_none() || it.client == client))
-            .map(Anomaly::told)
+        let is_meant = |it: &&Arc<Anomaly>| it.kind == kind && (client.is_none() || it.client == client);
+        reached.ledger().anomalies().iter().rev().find(is_meant).map(|anomaly| anomaly.told())
     }
 
     pub(super) fn subjects(&self) -> GoalSubjects {
         let mut subjects = GoalSubjects::default();
-        if let Some((condition, _)) = &self.condition {
-            for simple in simple_conditions(condition) {
-                subjects.add(simple);
-            }
-        }
+        let simple = self.condition.iter().flat_map(|(condition, _)| simple_conditions(condition));
+        simple.for_each(|condition| subjects.add(condition));
         subjects
     }
 }
