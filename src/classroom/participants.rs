@@ -168,8 +168,9 @@ impl Classroom {
             if names.contains(&name) {
                 joined = Err(JoinError::Taken(names.free_variant(&name)));
             } else if class.present().count() < MAX_CLIENTS {
-                let oldest_removed = class.participants.iter().position(|it| !it.is_here());
-                if let Some(oldest) = oldest_removed.filter(|_| class.participants.len() >= 2 * MAX_CLIENTS) {
+                if class.participants.len() >= 2 * MAX_CLIENTS
+                    && let Some(oldest) = class.participants.iter().position(|it| !it.is_here())
+                {
                     class.participants.remove(oldest);
                 }
                 class.joined += 1;
@@ -372,10 +373,12 @@ impl ClassState {
 
     /// Sessions, then participants; the oldest of each first.
     pub fn places(&self) -> impl Iterator<Item = ClassPlace<'_>> {
-        use PlaceKind::{Participant, Session};
         let place = |kind, name, secret, address| ClassPlace { kind, name, secret, address };
-        let sessions = self.sessions.iter().map(move |it| place(Session, &*it.name, &*it.secret, it.address));
-        sessions.chain(self.present().map(move |it| place(Participant, &*it.name, &*it.token, it.address)))
+        let sessions =
+            self.sessions.iter().map(move |it| place(PlaceKind::Session, &*it.name, &*it.secret, it.address));
+        let participants =
+            self.present().map(move |it| place(PlaceKind::Participant, &*it.name, &*it.token, it.address));
+        sessions.chain(participants)
     }
 
     /// True if the places and the cluster's other clients leave no room for one more client.

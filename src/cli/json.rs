@@ -251,22 +251,17 @@ fn drop_reason(reason: DropReason) -> Value {
 }
 
 fn outcome_json(outcome: &OperationOutcome) -> Value {
+    let version = |it: &Arc<Version>| json!({"write": it.id.to_string(), "value": value_json(&it.value)});
     let mut line = export::answer_details(outcome);
     line["outcome"] = outcome_name(outcome).into();
     match outcome {
         OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } => {
             line["write"] = write.to_string().into();
         }
-        OperationOutcome::Found(held) => {
-            line["versions"] = held.versions().iter().map(version_json).collect()
-        }
+        OperationOutcome::Found(held) => line["versions"] = held.versions().iter().map(version).collect(),
         _ => {}
     }
     line
-}
-
-fn version_json(version: &Arc<Version>) -> Value {
-    json!({"write": version.id.to_string(), "value": value_json(&version.value)})
 }
 
 fn value_json(value: &data::Value) -> Value {

@@ -104,9 +104,9 @@ impl CommandReplay {
         let earlier = submitted().filter(|it| it.timed.original.op < op);
         let in_workload = earlier.fold(op, |op, _| OperationId(op.0 - 1));
         let commands = self.run.log().iter().filter(submits);
-        let count_in =
-            |op: OperationId, logged: &LoggedCommand| OperationId(op.0 + u64::from(logged.op <= op));
-        Some(commands.fold(in_workload, count_in))
+        Some(
+            commands.fold(in_workload, |op, logged| if logged.op <= op { OperationId(op.0 + 1) } else { op }),
+        )
     }
 
     /// Takes back the commands that are not in `log`, and those that the other run received after `now`.

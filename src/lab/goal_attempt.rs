@@ -126,9 +126,8 @@ pub fn check_goal(scenario: &Scenario, goal: &Goal, seed: Seed) -> Verdict {
 
 fn play_solution(goal: &Goal, solved: &Scenario, timeline: &mut Timeline) -> Result<(), String> {
     let commands = || goal.solution.iter().filter_map(step_command);
-    commands()
-        .try_for_each(|command| check_command(solved, command))
-        .map_err(|forbidden| format!("its `solution` breaks a rule: {forbidden}"))?;
+    let allowed = commands().try_for_each(|command| check_command(solved, command));
+    allowed.map_err(|forbidden| format!("its `solution` breaks a rule: {forbidden}"))?;
     play_to_goal(goal, timeline).map_err(|missed| match missed {
         MissedGoal::TooLong { .. } => "its `solution` takes too long".into(),
         MissedGoal::StepFailed { step, why } => format!("step {} of its `solution` fails: {why}", step + 1),

@@ -41,6 +41,7 @@ pub(super) enum WaypointAction {
 
 #[derive(Debug, Default)]
 pub(super) struct ReloadPlan {
+    /// In the order of their times.
     pub(super) waypoints: Vec<Waypoint>,
     pub(super) translator: CommandTranslator,
     /// The number of waypoints that the new run has passed.
@@ -56,11 +57,6 @@ pub(super) struct ReloadPlan {
 }
 
 impl ReloadPlan {
-    pub(super) fn new(mut waypoints: Vec<Waypoint>, translator: CommandTranslator) -> Self {
-        waypoints.sort_by_key(|waypoint| waypoint.at.by_time());
-        Self { waypoints, translator, ..Self::default() }
-    }
-
     /// The moment of the new run that stands for one of the old run.
     pub(super) fn shifted(&self, moment: RunPosition) -> RunPosition {
         let (old, new) = self.anchor;

@@ -84,6 +84,7 @@ impl LessonPrompt {
             _ => None,
         }
     }
+
     /// The words without the choices.
     pub fn text(&self) -> &str {
         let (Self::Text(text) | Self::Question { question: text, .. }) = self;
@@ -242,11 +243,8 @@ impl ScriptRunner {
 
     /// The step that began last. It may not be done yet.
     fn begun(&self) -> Option<usize> {
-        if self.position.acted_at.is_some() {
-            Some(self.position.next)
-        } else {
-            self.position.next.checked_sub(1)
-        }
+        let ScriptPosition { next, acted_at, .. } = self.position;
+        if acted_at.is_some() { Some(next) } else { next.checked_sub(1) }
     }
 
     /// The focus of the step that began last, unless `last` belongs to the same step.

@@ -37,22 +37,25 @@ impl StepFocus {
         let Some(this) = script.get(step) else { return Self::default() };
         let before = || script[..step].iter().rev().find_map(|other| request(scenario, other));
         let after = || script[step..].iter().find_map(|other| request(scenario, other));
+        let (mut awaited, mut comparison) = (None, None);
         let (key, endpoints) = match &this.action {
             StepAction::Do(_) | StepAction::Request { .. } => request(scenario, this).unzip(),
             StepAction::Predict { .. } if judges(script.get(step + 1)).is_some() => before().unzip(),
             StepAction::Predict { .. } => after().or_else(before).unzip(),
             StepAction::Say(_) => (before().or_else(after).map(|(key, _)| key), None),
-            StepAction::Until(..)
-            | StepAction::Pause(_)
-            | StepAction::Judge { .. }
-            | StepAction::Compare(_) => (None, None),
+            StepAction::Until(condition, _) => {
+                awaited = Some(condition);
+                (None, None)
+            }
+            StepAction::Pause(_) | StepAction::Judge { .. } | StepAction::Compare(_) => (None, None),
         };
-        let mut since_prompt = script[..step].iter().rev().take_while(|it| is_prompt(this) && !is_prompt(it));
-        let comparison = since_prompt.find_map(|step| match &step.action {
-            StepAction::Compare(change) => Some(change.clone()),
-            _ => None,
-        });
-        let awaited = if let StepAction::Until(condition, _) = &this.action { Some(condition) } else { None };
+        if is_prompt(this) {
+            let mut since_prompt = script[..step].iter().rev().take_while(|step| !is_prompt(step));
+            comparison = since_prompt.find_map(|step| match &step.action {
+                StepAction::Compare(change) => Some(change.clone()),
+                _ => None,
+            });
+        }
         let key_of = |it: &Condition| if let Condition::Replica { key, .. } = it { Some(*key) } else { None };
         let named = this.claim.iter().chain(awaited).flat_map(simple_conditions).find_map(key_of);
         let shows_history = is_about_history(script, step);

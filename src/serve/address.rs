@@ -39,9 +39,9 @@ pub fn listen(
     let ip = address.ip();
     let is_open = !ip.is_loopback();
     if join_code.is_some() && !is_open {
-        let why = "only this machine reaches that address, and it needs no code";
+        let help = "lan lets others in: --serve=lan, or laggard serve PRESET lan";
         return Err(format!(
-            "error: {why}\nhelp: lan lets others in: --serve=lan, or laggard serve PRESET lan"
+            "error: only this machine reaches that address, and it needs no code\nhelp: {help}"
         ));
     }
     let addresses = if ip.is_unspecified() { reachable_addresses(ip) } else { vec![ip] };

@@ -8,8 +8,10 @@ use axum::{
 };
 
 use super::service::ServiceState;
-use crate::base::{NodeId, SimDuration};
-use crate::lab::Snapshot;
+use crate::{
+    base::{NodeId, SimDuration},
+    lab::Snapshot,
+};
 
 pub(super) async fn metrics(service: ServiceState) -> Response {
     let content_type = [(header::CONTENT_TYPE, "text/plain; version=0.0.4")];

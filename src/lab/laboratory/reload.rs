@@ -40,13 +40,14 @@ impl Laboratory {
             let is_session = scenario.is_saved_session();
             let is_in_story =
                 |logged| script_line(logged).is_some_and(|line| is_session || lines.contains(&line));
-            // At one position, a command comes after the story and the playhead. The plan sorts them stably.
+            // At one position, a command comes after the story and the playhead. The sort below is stable.
             let commands = self.timeline.log().iter().filter(|logged| !is_in_story(logged));
             let waypoint =
                 |it: &LoggedCommand| Waypoint { at: it.at, action: WaypointAction::Command(it.clone()) };
             waypoints.extend(commands.map(waypoint));
         }
-        ReloadPlan::new(waypoints, CommandTranslator::of(&self.timeline))
+        waypoints.sort_by_key(|waypoint| waypoint.at.by_time());
+        ReloadPlan { waypoints, translator: CommandTranslator::of(&self.timeline), ..ReloadPlan::default() }
     }
 
     /// The performed steps, up to the first whose command is on another branch.

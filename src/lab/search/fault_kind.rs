@@ -1,7 +1,9 @@
 //! The faults that a search may use.
 
-use crate::action::{Command, NodeFault};
-use crate::terminal::choices::choices;
+use crate::{
+    action::{Command, NodeFault},
+    terminal::choices::choices,
+};
 
 choices! {
     /// A fault, together with the command that ends it. It has the name of its step in presets.
