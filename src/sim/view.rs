@@ -238,7 +238,7 @@ impl Simulation {
     pub fn held_back(&self, node: NodeId) -> impl Iterator<Item = HeldBackView> {
         self.replica_at(node).leaderless().held_back().filter_map(move |(_, held)| {
             let blocked = self.dependency_check(node).blocked_by(held);
-            let waits_for = blocked.iter().map(|dependency| (dependency.key, dependency.id)).collect();
+            let waits_for = blocked.map(|dependency| (dependency.key, dependency.id)).collect();
             Some(HeldBackView { write: held.newest()?, waits_for })
         })
     }

@@ -17,7 +17,7 @@
 //!
 //! Updates of counters and sets never wait: a state contains many writes.
 
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 use super::{
     EventKind, LeaderlessMessage, LeaderlessReplica, Placement, ReplicaContext, Store,
@@ -72,28 +72,30 @@ impl DependencyCheck<'_> {
     }
 
     /// The dependencies that must come before the replica may show `held`.
-    pub(crate) fn blocked_by(self, held: &KeyState) -> Vec<Arc<Version>> {
-        let mut blocked: Vec<Arc<Version>> = Vec::new();
-        for version in held.all_versions() {
-            let Some(dependencies) = version.dependencies.as_deref() else { continue };
-            if self.store.held(version.key).reflects(version, self.settings.conflict_resolution(version.key))
-            {
-                continue;
-            }
+    pub(crate) fn blocked_by(self, held: &KeyState) -> impl Iterator<Item = &Arc<Version>> {
+        let is_news = move |it: &&Arc<Version>| {
+            !self.store.held(it.key).reflects(it, self.settings.conflict_resolution(it.key))
+        };
+        held.all_versions().iter().filter(is_news).flat_map(move |version| {
             // A later version of a key includes the earlier ones on which it was written.
-            let is_brought = |it: &Version| it.key == version.key && has_seen(held, it, self.settings);
-            blocked.extend(dependencies.iter().filter(|it| self.is_unmet(it) && !is_brought(it)).cloned());
-        }
-        blocked
+            let is_brought = move |it: &Version| it.key == version.key && has_seen(held, it, self.settings);
+            let dependencies = version.dependencies.iter().flat_map(|all| all.iter());
+            dependencies.filter(move |it| self.is_unmet(it) && !is_brought(it))
+        })
+    }
+
+    fn may_show(self, held: &KeyState) -> bool {
+        self.blocked_by(held).next().is_none()
     }
 
     /// The part of `held` that the replica may show at once.
     pub(super) fn deliverable(self, held: &KeyState) -> KeyState {
-        let is_free = |part: &KeyState| self.blocked_by(part).is_empty();
         match held {
             _ if has_no_dependencies(held) => held.clone(),
-            KeyState::Siblings(_) => held.filtered(|version| is_free(&KeyState::One(Arc::clone(version)))),
-            _ if is_free(held) => held.clone(),
+            KeyState::Siblings(_) => {
+                held.filtered(|version| self.may_show(&KeyState::One(Arc::clone(version))))
+            }
+            _ if self.may_show(held) => held.clone(),
             _ => KeyState::Empty,
         }
     }
@@ -101,21 +103,27 @@ impl DependencyCheck<'_> {
     /// The indexes of the states that the replica may show if it stores them in one step: all their
     /// dependencies are here or among them.
     fn deliverable_indexes(self, all: &[(KeyId, &KeyState)]) -> Vec<usize> {
-        let blocked: Vec<Vec<Arc<Version>>> = all.iter().map(|(_, held)| self.blocked_by(held)).collect();
         let mut free: Vec<usize> = (0..all.len()).collect();
+        // Many states wait for the same few versions. Each that is missing stays so, because `free` only shrinks.
+        let mut missing = BTreeSet::new();
         loop {
-            let brings = |dependency: &Arc<Version>| {
-                free.iter().any(|index| {
-                    let (key, held) = all[*index];
-                    key == dependency.key && has_seen(held, dependency, self.settings)
-                })
-            };
-            let kept: Vec<usize> =
-                free.iter().copied().filter(|index| blocked[*index].iter().all(brings)).collect();
-            if kept.len() == free.len() {
-                return kept;
+            let before = free.len();
+            for index in free.clone() {
+                let brings = |dependency: &Version| {
+                    let mut states = free.iter().rev().map(|other| all[*other]);
+                    states
+                        .any(|(key, held)| key == dependency.key && has_seen(held, dependency, self.settings))
+                };
+                let blocked = || self.blocked_by(all[index].1);
+                let known = blocked().find(|it| missing.contains(&Arc::as_ptr(it)));
+                if let Some(dependency) = known.or_else(|| blocked().find(|it| !brings(it))) {
+                    missing.insert(Arc::as_ptr(dependency));
+                    free.retain(|other| *other != index);
+                }
             }
-            free = kept;
+            if free.len() == before {
+                return free;
+            }
         }
     }
 
@@ -156,8 +164,8 @@ impl LeaderlessReplica {
         }
         let mut is_dropped = false;
         for part in parts(held) {
-            let blocked = dependency_check(ctx).blocked_by(&part);
-            let (Some(dependency), Some(write)) = (blocked.first(), part.newest()) else { continue };
+            let first = dependency_check(ctx).blocked_by(&part).next().map(|dependency| dependency.id);
+            let (Some(waits_for), Some(write)) = (first, part.newest()) else { continue };
             if self.held_back.iter().any(|waiting| waiting.key == key && waiting.held == part) {
                 continue;
             }
@@ -165,7 +173,7 @@ impl LeaderlessReplica {
                 is_dropped = true;
                 continue;
             }
-            ctx.report(EventKind::HeldBack { node: ctx.me, key, write, waits_for: dependency.id });
+            ctx.report(EventKind::HeldBack { node: ctx.me, key, write, waits_for });
             self.held_back.push(HeldBackVersion { key, held: part, acknowledge: Vec::new() });
         }
         self.release(ctx);
@@ -199,10 +207,10 @@ impl LeaderlessReplica {
     fn release(&mut self, ctx: &mut ReplicaContext) {
         // N may have changed since: the replica drops versions of keys that it no longer replicates.
         self.held_back.retain(|waiting| ctx.inputs.placement.is_owner(ctx.me, waiting.key));
-        let may_go =
-            |held: &KeyState, ctx: &ReplicaContext| dependency_check(ctx).blocked_by(held).is_empty();
         loop {
-            while let Some(index) = self.held_back.iter().position(|waiting| may_go(&waiting.held, ctx)) {
+            while let Some(index) =
+                self.held_back.iter().position(|it| dependency_check(ctx).may_show(&it.held))
+            {
                 let waiting = self.held_back.remove(index);
                 self.deliver(waiting, ctx);
             }
