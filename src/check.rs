@@ -40,6 +40,6 @@ pub use sides::SideAvailability;
 pub use staleness_cause::{DeliveryObstacle, MissingWriteTrace, StalenessExplanation, explain};
 pub use summary::{GuaranteeTally, PropertyVerdict, VerdictSubject, convergence_blocker};
 pub use verdict::pluralize;
-pub use verdict::{Evidence, LossReason, Staleness, Verdict};
+pub use verdict::{Evidence, EvidenceList, LossReason, Staleness, Verdict};
 pub use wars::{DelayTable, QuorumHistograms, QuorumSizes, WARS_BATCH, WarsModel, WarsSampler};
 pub use write_outcomes::{WriteOutcome, WriteOutcomeCounts};

@@ -39,7 +39,7 @@ impl<'a> ConditionJudge<'a> {
     /// `violation` builds the evidence, if the condition is violated.
     fn verdict(&self, violation: Option<&dyn Fn() -> String>, at: RunPosition) -> Verdict {
         match violation {
-            Some(_) if !self.needs_evidence => Verdict::Violated(Vec::new()),
+            Some(_) if !self.needs_evidence => Verdict::violated(Vec::new()),
             _ => Verdict::from_evidence(violation.map(|text| text()), at),
         }
     }
@@ -239,7 +239,7 @@ impl<'a> ConditionJudge<'a> {
     /// Violated if any part is, with the evidence against all of them.
     fn judge_all(&self, parts: &[Condition]) -> Verdict {
         match self.judge_parts(parts) {
-            (_, Some(evidence), _) => Verdict::Violated(evidence),
+            (_, Some(evidence), _) => Verdict::violated(evidence),
             (_, _, unknown) => unknown.map_or(Verdict::Holds, Verdict::Unknown),
         }
     }
@@ -248,7 +248,7 @@ impl<'a> ConditionJudge<'a> {
         match self.judge_parts(parts) {
             (true, ..) => Verdict::Holds,
             (_, evidence, unknown) => {
-                unknown.map_or(Verdict::Violated(evidence.unwrap_or_default()), Verdict::Unknown)
+                unknown.map_or(Verdict::violated(evidence.unwrap_or_default()), Verdict::Unknown)
             }
         }
     }
@@ -259,7 +259,7 @@ impl<'a> ConditionJudge<'a> {
         for part in parts {
             match self.judge(part) {
                 Verdict::Holds => holds = true,
-                Verdict::Violated(more) => evidence.get_or_insert_with(Vec::new).extend(more),
+                Verdict::Violated(more) => evidence.get_or_insert_with(Vec::new).extend_from_slice(&more),
                 Verdict::Unknown(why) => unknown = unknown.or(Some(why)),
             }
         }

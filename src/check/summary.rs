@@ -10,7 +10,8 @@ use crate::{
 };
 
 use super::{
-    Anomaly, AnomalyCount, AnomalyKind, ConsistencyModel, Ledger, Verdict, WriteOutcome, verdict::pluralize,
+    Anomaly, AnomalyCount, AnomalyKind, ConsistencyModel, EvidenceList, Ledger, Verdict, WriteOutcome,
+    verdict::pluralize,
 };
 
 /// The property that a verdict is about.
@@ -278,7 +279,7 @@ fn judged(
     says: String,
 ) -> PropertyVerdict {
     let (verdict, says) = match (&first, unknown_reason) {
-        (Some(anomaly), _) => (Verdict::Violated(anomaly.evidence.to_vec()), says),
+        (Some(anomaly), _) => (Verdict::Violated(EvidenceList::OnDemand(anomaly.evidence.clone())), says),
         (None, Some(why)) => (Verdict::Unknown(why.into()), why.into()),
         (None, None) => (Verdict::Holds, says),
     };

@@ -1,12 +1,14 @@
 //! Verdicts, staleness, and the reasons why an acknowledged write can be lost (SEMANTICS §1).
 
-use crate::base::{RunPosition, SimTime, WriteId, sentence};
+use std::{fmt, ops::Deref};
+
+use crate::base::{LazyValue, RunPosition, SimTime, WriteId, sentence};
 
 /// A verdict and its evidence.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
     Holds,
-    Violated(Vec<Evidence>),
+    Violated(EvidenceList),
     /// No observation could tell, for this reason.
     Unknown(String),
 }
@@ -18,6 +20,37 @@ pub struct Evidence {
     pub text: String,
 }
 
+/// The evidence of a violation, oldest first.
+#[derive(Clone, Eq)]
+pub enum EvidenceList {
+    Worded(Vec<Evidence>),
+    /// That of an anomaly. Its sentences are made when somebody reads them.
+    OnDemand(LazyValue<Vec<Evidence>>),
+}
+
+impl Deref for EvidenceList {
+    type Target = [Evidence];
+
+    fn deref(&self) -> &[Evidence] {
+        match self {
+            Self::Worded(evidence) => evidence,
+            Self::OnDemand(evidence) => evidence,
+        }
+    }
+}
+
+impl PartialEq for EvidenceList {
+    fn eq(&self, other: &Self) -> bool {
+        **self == **other
+    }
+}
+
+impl fmt::Debug for EvidenceList {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        (**self).fmt(f)
+    }
+}
+
 impl Evidence {
     /// States that a key had this value before the run began.
     pub(super) fn of_initial(value: &str) -> Self {
@@ -26,6 +59,10 @@ impl Evidence {
 }
 
 impl Verdict {
+    pub fn violated(evidence: Vec<Evidence>) -> Self {
+        Self::Violated(EvidenceList::Worded(evidence))
+    }
+
     pub fn holds(&self) -> bool {
         matches!(self, Self::Holds)
     }
@@ -41,7 +78,7 @@ impl Verdict {
 
     /// A violation with one piece of evidence, or `Holds` where there is none.
     pub fn from_evidence(text: Option<String>, at: RunPosition) -> Self {
-        text.map_or(Self::Holds, |text| Self::Violated(vec![Evidence { at, text }]))
+        text.map_or(Self::Holds, |text| Self::violated(vec![Evidence { at, text }]))
     }
 }
 

@@ -39,7 +39,7 @@ impl Ledger {
         if checks().any(|checks| !checks.evidence.is_empty()) {
             let mut evidence = Vec::new();
             checks().for_each(|checks| evidence.extend_from_slice(&checks.evidence));
-            Verdict::Violated(evidence)
+            Verdict::violated(evidence)
         } else if checks().all(|checks| checks.count == 0) {
             let what = match guarantee {
                 SessionGuarantee::ReadYourWrites | SessionGuarantee::MonotonicReads => "read",

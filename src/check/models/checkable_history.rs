@@ -225,7 +225,7 @@ impl<'a> CheckableHistory<'a> {
         let evidence = indices.iter().take(MAX_LINES).filter_map(|index| self.evidence(*index)).collect();
         PropertyVerdict {
             location: Some(last.map_or((self.simulation.position(), NodeId(0)), |(at, node)| (at.at, node))),
-            ..PropertyVerdict::new(subject, Verdict::Violated(evidence), says)
+            ..PropertyVerdict::new(subject, Verdict::violated(evidence), says)
         }
     }
 
