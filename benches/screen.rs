@@ -20,8 +20,7 @@ use laggard::{
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::{Scenario, WorkloadSpec},
     terminal::{
-        guard::TerminalGone,
-        screen::{FrameSink, Screen},
+        screen::Screen,
         theme::{ColourDepth, Theme, ThemeKind, UNICODE},
     },
     tui::{
@@ -45,21 +44,12 @@ fn main() {
     measure_seeks(if quick { 50 } else { 300 });
 }
 
-/// Bytes go nowhere.
-struct Nowhere;
-
-impl FrameSink for Nowhere {
-    fn send(&mut self, _: &[u8]) -> Result<(), TerminalGone> {
-        Ok(())
-    }
-}
-
 /// The actor, the screen, and a clock that only the benchmark moves.
 struct Stage {
     runtime: tokio::runtime::Runtime,
     handle: ActorHandle,
     ui: Ui,
-    screen: Screen<Nowhere>,
+    screen: Screen,
 }
 
 impl Stage {
@@ -76,7 +66,7 @@ impl Stage {
         };
         let (handle, _task) = runtime.block_on(async { spawn(Arc::new(scenario), start) });
         let ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::Indexed), &UNICODE);
-        Self { runtime, handle, ui, screen: Screen::new(Nowhere, Size::new(width, height)) }
+        Self { runtime, handle, ui, screen: Screen::new(Size::new(width, height)) }
     }
 
     fn snapshot(&self) -> Arc<Snapshot> {
@@ -114,7 +104,7 @@ impl Stage {
     /// One picture; bytes written.
     fn draw(&mut self) -> usize {
         let (ui, snapshot) = (&mut self.ui, Arc::clone(&self.handle.snapshots.borrow()));
-        self.screen.draw(|buffer| draw(ui, &snapshot, buffer)).expect("memory")
+        self.screen.draw(|buffer| draw(ui, &snapshot, buffer)).len()
     }
 
     fn turn_to(&mut self, view: View) {

@@ -93,7 +93,7 @@ pub async fn run(
     (mut theme, glyphs): (Theme, &'static Glyphs),
     mut backdrop: BackgroundQuery,
 ) -> io::Result<u8> {
-    let mut screen = Screen::on_terminal(input::size());
+    let mut screen = Screen::new(input::size());
     let mut input = InputStream::start(guard)?;
     let (mut notes, mut last_bookmark, mut view) = (NotesPage::default(), None, NotesView::Text);
     for poll in (0..POLLS_PER_OPEN_CHECK).cycle() {
@@ -102,7 +102,7 @@ pub async fn run(
             notes = bookmark.as_ref().map_or_else(empty_page, NotesPage::of);
             last_bookmark = bookmark;
         }
-        let drawn = screen.draw(|buffer| {
+        let drawn = screen.show(|buffer| {
             let shapes = &ShapeAssignment::default();
             draw(&mut Painter { buffer, theme: &theme, glyphs, shapes }, &notes, view);
             None

@@ -20,32 +20,9 @@ const SHOW_CURSOR: &[u8] = b"\x1b[?25h";
 /// Resets the attributes and erases all cells.
 const CLEAR: &[u8] = b"\x1b[0m\x1b[2J";
 
-pub trait FrameSink {
-    /// Takes all bytes of one picture.
-    fn send(&mut self, bytes: &[u8]) -> Result<(), TerminalGone>;
-}
-
-/// The terminal held by the [`TerminalGuard`](guard::TerminalGuard).
-#[derive(Clone, Copy, Debug)]
-pub struct TerminalSink;
-
-impl FrameSink for TerminalSink {
-    fn send(&mut self, bytes: &[u8]) -> Result<(), TerminalGone> {
-        guard::write(bytes)
-    }
-}
-
-impl FrameSink for Vec<u8> {
-    fn send(&mut self, bytes: &[u8]) -> Result<(), TerminalGone> {
-        self.extend_from_slice(bytes);
-        Ok(())
-    }
-}
-
 /// The picture on the terminal and the one being drawn.
 #[derive(Debug)]
-pub struct Screen<S> {
-    sink: S,
+pub struct Screen {
     shown: Buffer,
     next: Buffer,
     cursor: Option<Position>,
@@ -54,32 +31,16 @@ pub struct Screen<S> {
     bytes: Vec<u8>,
 }
 
-impl Screen<TerminalSink> {
-    /// A screen on the held terminal.
-    pub fn on_terminal(size: Size) -> Self {
-        Self::new(TerminalSink, size)
-    }
-}
-
-impl<S: FrameSink> Screen<S> {
+impl Screen {
     /// A blank screen. Its first picture repaints everything.
-    pub fn new(sink: S, size: Size) -> Self {
+    pub fn new(size: Size) -> Self {
         let area = Rect::from((Position::ORIGIN, size));
         let (shown, next) = (Buffer::empty(area), Buffer::empty(area));
-        Self { sink, shown, next, cursor: None, is_intact: false, bytes: Vec::new() }
+        Self { shown, next, cursor: None, is_intact: false, bytes: Vec::new() }
     }
 
     pub fn area(&self) -> Rect {
         self.next.area
-    }
-
-    /// The bytes of the last picture that changed something.
-    pub fn bytes(&self) -> &[u8] {
-        &self.bytes
-    }
-
-    pub fn sink(&self) -> &S {
-        &self.sink
     }
 
     /// Returns true if the size is new. Then the next picture repaints everything.
@@ -99,25 +60,26 @@ impl<S: FrameSink> Screen<S> {
         self.is_intact = false;
     }
 
-    /// Draws one picture into an empty buffer and writes its difference to the last one. `paint` returns the position of the
-    /// text cursor, if there is one. Returns the number of bytes written, 0 for no change.
-    pub fn draw(
-        &mut self,
-        paint: impl FnOnce(&mut Buffer) -> Option<Position>,
-    ) -> Result<usize, TerminalGone> {
+    /// Draws one picture into an empty buffer and returns the bytes that turn the last one into it: none for no change.
+    /// `paint` returns the position of the text cursor, if there is one.
+    pub fn draw(&mut self, paint: impl FnOnce(&mut Buffer) -> Option<Position>) -> &[u8] {
         self.next.reset();
         let area = self.next.area;
         let cursor = paint(&mut self.next).filter(|at| area.contains(*at));
         self.bytes.clear();
         self.compose(cursor);
-        if self.bytes.is_empty() {
-            return Ok(0);
-        }
-        self.sink.send(&self.bytes)?;
-        self.is_intact = true;
-        self.cursor = cursor;
+        (self.is_intact, self.cursor) = (true, cursor);
         std::mem::swap(&mut self.shown, &mut self.next);
-        Ok(self.bytes.len())
+        &self.bytes
+    }
+
+    /// As [`Self::draw`], and writes the bytes to the terminal that the [`TerminalGuard`](guard::TerminalGuard) holds.
+    pub fn show(
+        &mut self,
+        paint: impl FnOnce(&mut Buffer) -> Option<Position>,
+    ) -> Result<&[u8], TerminalGone> {
+        let bytes = self.draw(paint);
+        if bytes.is_empty() { Ok(bytes) } else { guard::write(bytes).map(|()| bytes) }
     }
 
     fn compose(&mut self, cursor: Option<Position>) {
@@ -155,8 +117,22 @@ mod tests {
     use crate::base::{RandomPurpose, Seed};
     use ratatui::style::{Color, Modifier, Style};
 
-    fn screen() -> Screen<Vec<u8>> {
-        Screen::new(Vec::new(), Size::new(20, 3))
+    /// A screen, and all bytes that it has made.
+    struct RecordedScreen {
+        screen: Screen,
+        sent: Vec<u8>,
+    }
+
+    impl RecordedScreen {
+        fn new(width: u16, height: u16) -> Self {
+            Self { screen: Screen::new(Size::new(width, height)), sent: Vec::new() }
+        }
+
+        fn draw(&mut self, paint: impl FnOnce(&mut Buffer) -> Option<Position>) -> usize {
+            let bytes = self.screen.draw(paint);
+            self.sent.extend(bytes);
+            bytes.len()
+        }
     }
 
     fn write(text: &str) -> impl FnOnce(&mut Buffer) -> Option<Position> {
@@ -175,20 +151,20 @@ mod tests {
 
     #[test]
     fn an_unchanged_picture_writes_nothing() {
-        let mut screen = screen();
-        assert!(screen.draw(write("blue")).expect("memory") > 0);
-        let sent = screen.sink().len();
-        assert_eq!(screen.draw(write("blue")), Ok(0));
-        assert_eq!(screen.sink().len(), sent);
+        let mut screen = RecordedScreen::new(20, 3);
+        assert!(screen.draw(write("blue")) > 0);
+        let sent = screen.sent.len();
+        assert_eq!(screen.draw(write("blue")), 0);
+        assert_eq!(screen.sent.len(), sent);
     }
 
     #[test]
     fn a_changed_cell_is_one_short_write_inside_synchronized_output() {
-        let mut screen = screen();
-        screen.draw(write("blue")).expect("memory");
-        let before = screen.sink().len();
-        let bytes = screen.draw(write("glue")).expect("memory");
-        let sent = &screen.sink()[before..];
+        let mut screen = RecordedScreen::new(20, 3);
+        screen.draw(write("blue"));
+        let before = screen.sent.len();
+        let bytes = screen.draw(write("glue"));
+        let sent = &screen.sent[before..];
         assert_eq!(sent.len(), bytes);
         assert!(sent.starts_with(b"\x1b[?2026h") && sent.ends_with(b"\x1b[?2026l"), "{sent:?}");
         assert!(bytes <= 46, "{bytes} bytes for one cell");
@@ -196,24 +172,24 @@ mod tests {
 
     #[test]
     fn a_repaint_writes_everything_without_asking_the_terminal() {
-        let mut screen = screen();
-        screen.draw(write("blue")).expect("memory");
-        let before = screen.sink().len();
-        screen.repaint();
-        screen.draw(write("blue")).expect("memory");
-        let sent = String::from_utf8_lossy(&screen.sink()[before..]).into_owned();
+        let mut screen = RecordedScreen::new(20, 3);
+        screen.draw(write("blue"));
+        let before = screen.sent.len();
+        screen.screen.repaint();
+        screen.draw(write("blue"));
+        let sent = String::from_utf8_lossy(&screen.sent[before..]).into_owned();
         assert!(sent.contains("\x1b[2J") && sent.contains("blue"), "{sent:?}");
         assert!(!sent.contains("\x1b[6n"), "{sent:?}");
     }
 
     #[test]
     fn after_a_resize_the_terminal_shows_the_whole_picture() {
-        let mut screen = screen();
-        screen.draw(write("blue")).expect("memory");
-        assert!(screen.resize(Size::new(10, 2)));
-        assert!(!screen.resize(Size::new(10, 2)));
-        screen.draw(write("blue")).expect("memory");
-        let parser = terminal(10, 2, screen.sink());
+        let mut screen = RecordedScreen::new(20, 3);
+        screen.draw(write("blue"));
+        assert!(screen.screen.resize(Size::new(10, 2)));
+        assert!(!screen.screen.resize(Size::new(10, 2)));
+        screen.draw(write("blue"));
+        let parser = terminal(10, 2, &screen.sent);
         assert_eq!(parser.screen().contents(), "blue");
     }
 
@@ -221,34 +197,32 @@ mod tests {
     fn no_size_panics() {
         for width in 0..4 {
             for height in 0..4 {
-                let mut screen = Screen::new(Vec::new(), Size::new(width, height));
-                screen.draw(|_| Some(Position::new(3, 3))).expect("memory");
+                let mut screen = RecordedScreen::new(width, height);
+                screen.draw(|_| Some(Position::new(3, 3)));
             }
         }
     }
 
     #[test]
     fn the_cursor_moves_without_a_change_of_cells() {
-        let mut screen = screen();
-        screen.draw(|_| Some(Position::new(1, 1))).expect("memory");
-        assert!(screen.draw(|_| Some(Position::new(2, 1))).expect("memory") > 0);
-        assert_eq!(screen.draw(|_| Some(Position::new(2, 1))), Ok(0));
-        assert!(screen.draw(|_| None).expect("memory") > 0);
-        let parser = terminal(20, 3, screen.sink());
+        let mut screen = RecordedScreen::new(20, 3);
+        screen.draw(|_| Some(Position::new(1, 1)));
+        assert!(screen.draw(|_| Some(Position::new(2, 1))) > 0);
+        assert_eq!(screen.draw(|_| Some(Position::new(2, 1))), 0);
+        assert!(screen.draw(|_| None) > 0);
+        let parser = terminal(20, 3, &screen.sent);
         assert!(parser.screen().hide_cursor());
     }
 
     #[test]
     fn bold_and_colour_reach_the_terminal() {
-        let mut screen = screen();
+        let mut screen = RecordedScreen::new(20, 3);
         let style = Style::new().fg(Color::Indexed(74)).add_modifier(Modifier::BOLD);
-        screen
-            .draw(|buffer| {
-                buffer.set_string(0, 0, "x", style);
-                None
-            })
-            .expect("memory");
-        let parser = terminal(20, 3, screen.sink());
+        screen.draw(|buffer| {
+            buffer.set_string(0, 0, "x", style);
+            None
+        });
+        let parser = terminal(20, 3, &screen.sent);
         let cell = parser.screen().cell(0, 0).expect("inside");
         assert!(cell.bold());
         assert_eq!(cell.fgcolor(), vt100::Color::Idx(74));
@@ -267,28 +241,26 @@ mod tests {
         ];
         let (width, height) = (24, 6);
         let mut stream = Seed(5).stream(RandomPurpose::Workload, [0, 0]);
-        let mut screen = Screen::new(Vec::new(), Size::new(width, height));
+        let mut screen = RecordedScreen::new(width, height);
         for round in 0..60 {
-            screen
-                .draw(|buffer| {
-                    for _ in 0..40 {
-                        // A terminal is bold or dim.
-                        let others = [4, 8, 64].map(|bit| stream.index(2) * bit);
-                        let bits = stream.index(3) + others.iter().sum::<usize>();
-                        let style = Style::reset()
-                            .fg(COLOURS[stream.index(6)])
-                            .bg(COLOURS[stream.index(6)])
-                            .add_modifier(Modifier::from_bits_truncate(u16::try_from(bits).expect("few")));
-                        let (x, y) = (stream.index(24), stream.index(6));
-                        let at = |place: usize| u16::try_from(place).expect("inside");
-                        buffer.set_string(at(x), at(y), SYMBOLS[stream.index(6)], style);
-                    }
-                    None
-                })
-                .expect("memory");
-            let parser = terminal(width, height, screen.sink());
-            for (index, cell) in screen.shown.content.iter().enumerate() {
-                let (x, y) = screen.shown.pos_of(index);
+            screen.draw(|buffer| {
+                for _ in 0..40 {
+                    // A terminal is bold or dim.
+                    let others = [4, 8, 64].map(|bit| stream.index(2) * bit);
+                    let bits = stream.index(3) + others.iter().sum::<usize>();
+                    let style = Style::reset()
+                        .fg(COLOURS[stream.index(6)])
+                        .bg(COLOURS[stream.index(6)])
+                        .add_modifier(Modifier::from_bits_truncate(u16::try_from(bits).expect("few")));
+                    let (x, y) = (stream.index(24), stream.index(6));
+                    let at = |place: usize| u16::try_from(place).expect("inside");
+                    buffer.set_string(at(x), at(y), SYMBOLS[stream.index(6)], style);
+                }
+                None
+            });
+            let parser = terminal(width, height, &screen.sent);
+            for (index, cell) in screen.screen.shown.content.iter().enumerate() {
+                let (x, y) = screen.screen.shown.pos_of(index);
                 let there = parser.screen().cell(y, x).expect("inside");
                 let symbol = if there.has_contents() { there.contents() } else { " " };
                 assert_eq!(symbol, cell.symbol(), "at {x},{y} in round {round}");

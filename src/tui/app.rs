@@ -20,7 +20,7 @@ use crate::{
         clipboard,
         guard::{self, TerminalGone, TerminalGuard, TerminationSignal},
         input::{self, InputEvent, InputStream, now, sleep_until},
-        screen::{Screen, TerminalSink},
+        screen::Screen,
     },
 };
 
@@ -59,7 +59,7 @@ pub async fn run(
 struct App {
     ui: Ui,
     actor: ActorHandle,
-    screen: Screen<TerminalSink>,
+    screen: Screen,
     recording: Option<ScreenRecording>,
     resumer: SessionResumer,
     bookmark: BookmarkWriter,
@@ -74,7 +74,7 @@ impl App {
     fn new(mut ui: Ui, actor: ActorHandle, watcher: Option<PresetWatcher>) -> Self {
         let folder = JournalFolder::of_user().filter(|_| ui.history().is_none());
         let resumer = SessionResumer::new(folder.as_ref(), &mut ui);
-        let screen = Screen::on_terminal(input::size());
+        let screen = Screen::new(input::size());
         let bookmark = BookmarkWriter::new();
         let watcher = watcher.map(|watcher| (watcher, now()));
         Self { ui, actor, screen, recording: None, resumer, bookmark, next_frame: None, watcher }
@@ -147,8 +147,9 @@ impl App {
     /// Draws and records a picture.
     fn draw(&mut self, snapshot: &Snapshot) -> Result<(), TerminalGone> {
         let Self { ui, screen, recording, .. } = self;
-        if screen.draw(|buffer| draw(ui, snapshot, buffer))? > 0 {
-            record(recording, ui, |recording| recording.write_frame(screen.bytes(), snapshot));
+        let bytes = screen.show(|buffer| draw(ui, snapshot, buffer))?;
+        if !bytes.is_empty() {
+            record(recording, ui, |recording| recording.write_frame(bytes, snapshot));
         }
         let judges = self.ui.history().is_some_and(|history| history.history_verdict().is_none());
         let moves = judges || is_animated(snapshot);

@@ -6,7 +6,7 @@ use std::thread;
 use crossterm::event::KeyCode;
 use laggard::terminal::guard::{MouseCapture, TerminalGone, TerminalGuard};
 use laggard::terminal::input::{self, InputEvent, InputStream};
-use laggard::terminal::screen::{Screen, TerminalSink};
+use laggard::terminal::screen::Screen;
 use ratatui::layout::Position;
 use ratatui::style::Style;
 
@@ -20,7 +20,7 @@ pub(crate) fn main() -> ! {
 }
 
 async fn run(guard: &mut TerminalGuard) -> u8 {
-    let mut screen = Screen::on_terminal(input::size());
+    let mut screen = Screen::new(input::size());
     let mut input = InputStream::start(guard).expect("a reader");
     loop {
         let _ = show(&mut screen, "probe ready");
@@ -43,9 +43,10 @@ async fn run(guard: &mut TerminalGuard) -> u8 {
     }
 }
 
-fn show(screen: &mut Screen<TerminalSink>, text: &str) -> Result<usize, TerminalGone> {
-    screen.draw(|buffer| {
+fn show(screen: &mut Screen, text: &str) -> Result<usize, TerminalGone> {
+    let bytes = screen.show(|buffer| {
         buffer.set_string(0, 0, text, Style::new());
         None::<Position>
-    })
+    });
+    bytes.map(<[u8]>::len)
 }

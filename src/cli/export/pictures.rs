@@ -1,7 +1,7 @@
 //! `laggard export PRESET --format svg` or `cast`: draws the screen at one instant of a run, in motion, or as
 //! a recording.
 
-use ratatui::{buffer::Buffer, layout::Size};
+use ratatui::layout::Size;
 
 use crate::{
     base::{KeyId, RunPosition, SimDuration, SimTime},
@@ -145,18 +145,16 @@ fn parse_size(text: &str) -> CliResult<Size> {
 pub(super) fn export_cast(args: &ExportArgs, version: AsciicastVersion) -> CliResult {
     let export = PictureExport::of(args)?;
     let size = export.options.size;
-    let mut screen = Screen::new(Vec::new(), size);
+    let mut screen = Screen::new(size);
     let mut cast = AsciicastWriter::new(version);
     let mut text = cast.header(size, export.title());
     let length = export.animation(SimDuration::millis(100)).play(|frame| {
-        let before = screen.sink().len();
-        let copy = |buffer: &mut Buffer| {
+        let bytes = screen.draw(|buffer| {
             buffer.content.clone_from(&frame.picture.content);
             None
-        };
-        // Writing to memory cannot fail.
-        if matches!(screen.draw(copy), Ok(bytes) if bytes > 0) {
-            text += &cast.output(frame.at, &screen.sink()[before..]);
+        });
+        if !bytes.is_empty() {
+            text += &cast.output(frame.at, bytes);
         }
         if let Some(words) = frame.caption {
             text += &cast.marker(frame.at, words);

@@ -24,11 +24,11 @@ pub async fn run(
     mut backdrop: BackgroundQuery,
 ) -> io::Result<u8> {
     let mut input = InputStream::start(guard)?;
-    let mut screen = Screen::on_terminal(input::size());
+    let mut screen = Screen::new(input::size());
     let nobody = Classroom::default();
     let mut votes = game.class.as_ref().map_or(&nobody, |class| &class.room).follow();
     loop {
-        let drawn = screen.draw(|buffer| {
+        let drawn = screen.show(|buffer| {
             draw(&mut game, (&theme, glyphs), buffer);
             None
         });

@@ -33,7 +33,7 @@ pub(crate) struct Stage {
     runtime: tokio::runtime::Runtime,
     handle: ActorHandle,
     pub(crate) ui: Ui,
-    pub(crate) screen: Screen<Vec<u8>>,
+    pub(crate) screen: Screen,
     /// What else keys asked for: quit, repaint, open.
     pub(crate) effects: Vec<Effect>,
 }
@@ -78,7 +78,7 @@ impl Stage {
         let start = LaboratoryOptions { seed: scenario.seed, first_stale_read, clock: ClockState::Running };
         let (handle, _task) = runtime.block_on(async { spawn(Arc::new(scenario), start) });
         let ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::Indexed), &UNICODE);
-        let screen = Screen::new(Vec::new(), Size::new(80, 24));
+        let screen = Screen::new(Size::new(80, 24));
         let mut stage = Self { runtime, handle, ui, screen, effects: Vec::new() };
         stage.settle();
         stage
@@ -212,7 +212,7 @@ impl Stage {
     pub(crate) fn show(&mut self) -> usize {
         let snapshot = self.snapshot();
         let ui = &mut self.ui;
-        let bytes = self.screen.draw(|buffer| draw(ui, &snapshot, buffer)).expect("memory");
+        let bytes = self.screen.draw(|buffer| draw(ui, &snapshot, buffer)).len();
         self.settle();
         bytes
     }
