@@ -15,6 +15,12 @@ impl<T: Send + Sync + 'static> LazyValue<T> {
     }
 }
 
+impl<T: Default + Send + Sync + 'static> Default for LazyValue<T> {
+    fn default() -> Self {
+        Self::new(T::default)
+    }
+}
+
 impl<T> Deref for LazyValue<T> {
     type Target = T;
 

@@ -37,7 +37,7 @@ type DiagramCacheKey = ((SimTime, SimTime), u64, (u64, Option<SimTime>), usize, 
 impl DiagramCache {
     pub(super) fn of(
         &mut self,
-        timeline: &Timeline,
+        timeline: &Arc<Timeline>,
         focus: KeyId,
         width: SimDuration,
     ) -> Arc<SpaceTimeDiagram> {

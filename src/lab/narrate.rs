@@ -73,7 +73,16 @@ pub struct Narrator<'a> {
 impl Narrator<'_> {
     /// The line for a fact, or `None` if people need not see it.
     pub fn line(self, fact: &Fact) -> Option<EventLine> {
+        self.line_without_text(fact).map(|line| EventLine { text: self.text(fact), ..line })
+    }
+
+    pub(super) fn line_without_text(self, fact: &Fact) -> Option<EventLine> {
         let category = self.category(fact)?;
+        let (cause, value) = (self.cause(fact, operation_of(&fact.kind)), self.shown_value(&fact.kind));
+        Some(EventLine { at: fact.at, category, text: String::new(), cause, value })
+    }
+
+    pub(super) fn text(self, fact: &Fact) -> String {
         let simulation = self.timeline.simulation();
         let ledger = self.timeline.ledger();
         let op = operation_of(&fact.kind);
@@ -91,9 +100,7 @@ impl Narrator<'_> {
             leader: protocol.leader_role().unwrap_or("primary"),
             others: protocol.order_description().1,
         };
-        let text = event_text(&fact.kind, &context);
-        let (cause, value) = (self.cause(fact, op), self.shown_value(&fact.kind));
-        Some(EventLine { at: fact.at, category, text, cause, value })
+        event_text(&fact.kind, &context)
     }
 
     fn category(self, fact: &Fact) -> Option<EventCategory> {

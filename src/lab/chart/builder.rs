@@ -1,6 +1,6 @@
 //! Builds a space-time diagram from the facts of a timeline.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::Arc};
 
 use super::diagram::{
     DeliveryOutcome, DiagramEvent, DiagramOperation, FaultInterval, FaultIntervalKind, MessageArrow,
@@ -8,7 +8,7 @@ use super::diagram::{
 };
 use crate::{
     action::{MessageFault, NodeFault, NodeStatus},
-    base::{KeyId, MessageId, NodeId, OperationId, PartitionId, SimTime},
+    base::{KeyId, LazyValue, MessageId, NodeId, OperationId, PartitionId, SimTime},
     lab::{EventCategory, EventLine, Narrator, Timeline, node_of},
     sim::{EventKind, Fact, OperationOutcome},
 };
@@ -23,14 +23,16 @@ pub(super) const MAX_STEPS: u64 = 30_000;
 
 impl SpaceTimeDiagram {
     /// The diagram of the time between `from` and `to`, as far as the line has been run.
-    pub fn of(timeline: &Timeline, (from, to): (SimTime, SimTime), focus: KeyId) -> Self {
+    pub fn of(timeline: &Arc<Timeline>, (from, to): (SimTime, SimTime), focus: KeyId) -> Self {
         // Some messages that arrive in this time were sent before it.
         let earlier = SimTime(from.0.saturating_sub(to.since(from).0));
         // With this many recent facts, older ones are not needed.
         let is_full = !timeline.is_in_past() && timeline.journal().len() >= max_facts(timeline);
         let replay = if is_full { None } else { timeline.replay(earlier, to, MAX_STEPS) };
+        let run = &replay.map_or_else(|| Arc::clone(timeline), Arc::new);
         let builder = DiagramBuilder {
-            narrator: Narrator { timeline: replay.as_ref().unwrap_or(timeline) },
+            run,
+            narrator: Narrator { timeline: run },
             chart: Self { from, to, ..Self::default() },
             order: 0,
             open: BTreeMap::new(),
@@ -46,6 +48,7 @@ impl SpaceTimeDiagram {
 }
 
 struct DiagramBuilder<'a> {
+    run: &'a Arc<Timeline>,
     narrator: Narrator<'a>,
     chart: SpaceTimeDiagram,
     /// The number of the present fact.
@@ -65,7 +68,7 @@ struct DiagramBuilder<'a> {
 
 impl DiagramBuilder<'_> {
     fn build(mut self, earlier: SimTime, focus: KeyId) -> SpaceTimeDiagram {
-        let timeline = self.narrator.timeline;
+        let timeline = self.run;
         let recent = timeline.journal().facts().rev().take_while(|fact| fact.at.at >= earlier);
         let facts: Vec<&Fact> = recent.take(max_facts(timeline)).collect();
         let complete_since = match facts.last() {
@@ -113,7 +116,7 @@ impl DiagramBuilder<'_> {
             EventKind::Dropped { message, reason, .. } => {
                 let arrow = self.end_message(*message, DeliveryOutcome::Dropped(*reason), now);
                 // The narrator has no line for a lost message without new data.
-                if let Some(arrow) = arrow.filter(|_| self.narrator.line(fact).is_some()) {
+                if let Some(arrow) = arrow.filter(|_| self.narrator.line_without_text(fact).is_some()) {
                     self.chart.arrows[arrow].is_idle_gossip = false;
                 }
             }
@@ -192,9 +195,10 @@ impl DiagramBuilder<'_> {
         };
         if fact.at.at >= self.chart.from
             && let Some(node) = node_of(&fact.kind).or_else(answering)
-            && let Some(EventLine { at, category, text, cause, value }) = self.narrator.line(fact)
+            && let Some(EventLine { at, category, cause, value, .. }) = self.narrator.line_without_text(fact)
         {
-            let order = self.order;
+            let (order, run, fact) = (self.order, Arc::clone(self.run), fact.clone());
+            let text = LazyValue::new(move || Narrator { timeline: &run }.text(&fact));
             self.chart.events.push(DiagramEvent { order, at, node, category, text, value, cause });
         }
     }
@@ -262,7 +266,7 @@ impl DiagramBuilder<'_> {
 
     /// Adds partitions and outages that began before the first known fact and have not ended.
     fn add_open_intervals(&mut self) {
-        let simulation = self.narrator.timeline.simulation();
+        let simulation = self.run.simulation();
         for partition in simulation.partitions().active() {
             if !self.partitions.contains_key(&partition.id) {
                 self.add_partition(partition.id, partition.since, None);

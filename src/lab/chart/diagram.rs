@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use crate::{
     action::{NodeStatus, OperationKind},
-    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimTime, WriteId},
+    base::{ClientId, KeyId, LazyValue, NodeId, OperationId, RunPosition, SimTime, WriteId},
     check::WriteRecord,
     data::CausalOrder,
     lab::{EventCategory, Narrator, Timeline},
@@ -29,7 +29,7 @@ pub struct SpaceTimeDiagram {
     /// write explains a value.
     pub visible_values: Vec<Vec<VisibleValue>>,
     /// The same for every other key that changed at a replica.
-    pub others: BTreeMap<(KeyId, NodeId), Vec<VisibleValue>>,
+    pub others: LazyValue<BTreeMap<(KeyId, NodeId), Vec<VisibleValue>>>,
 }
 
 /// A time, and the position among all facts of the diagram: several facts can share one time.
@@ -46,7 +46,7 @@ pub struct DiagramEvent {
     pub at: RunPosition,
     pub node: NodeId,
     pub category: EventCategory,
-    pub text: String,
+    pub text: LazyValue<String>,
     pub value: Option<String>,
     /// The pressed key or the script line that caused it.
     pub cause: Option<Arc<str>>,
@@ -168,13 +168,16 @@ impl SpaceTimeDiagram {
         for bar in &mut self.bars {
             bar.to = bar.to.filter(|to| *to <= now);
         }
-        for lane in self.visible_values.iter_mut().chain(self.others.values_mut()) {
-            lane.retain(|shown| shown.from <= now);
-            for shown in lane {
-                shown.stale_since = shown.stale_since.filter(|since| *since <= now);
-            }
-        }
-        self.others.retain(|_, lane| !lane.is_empty());
+        let until = move |lane: &Vec<VisibleValue>| -> Vec<VisibleValue> {
+            let stale_since = |shown: &VisibleValue| shown.stale_since.filter(|since| *since <= now);
+            let shown = lane.iter().filter(|shown| shown.from <= now);
+            shown.map(|shown| VisibleValue { stale_since: stale_since(shown), ..shown.clone() }).collect()
+        };
+        self.visible_values = self.visible_values.iter().map(until).collect();
+        let others = self.others;
+        self.others = LazyValue::new(move || {
+            others.iter().map(|(owner, lane)| (*owner, until(lane))).filter(|it| !it.1.is_empty()).collect()
+        });
         self
     }
 
@@ -227,14 +230,17 @@ impl VisibleWriteHistory {
         lanes.for_each(|(_, lane)| lane.push((at, None)));
     }
 
-    pub(super) fn write_to(mut self, timeline: &Timeline, focus: KeyId, chart: &mut SpaceTimeDiagram) {
+    pub(super) fn write_to(mut self, timeline: &Arc<Timeline>, focus: KeyId, chart: &mut SpaceTimeDiagram) {
         let focused = timeline.simulation().node_ids().map(|node| {
             let lane = self.0.remove(&(focus, node)).unwrap_or_default();
             visible_values(timeline, (focus, node), &lane)
         });
         chart.visible_values = focused.collect();
-        let others = self.0.iter().map(|(owner, lane)| (*owner, visible_values(timeline, *owner, lane)));
-        chart.others = others.filter(|(_, lane)| !lane.is_empty()).collect();
+        let run = Arc::clone(timeline);
+        chart.others = LazyValue::new(move || {
+            let others = self.0.iter().map(|(owner, lane)| (*owner, visible_values(&run, *owner, lane)));
+            others.filter(|(_, lane)| !lane.is_empty()).collect()
+        });
     }
 }
 

@@ -60,32 +60,36 @@ fn ask(node: u16, act: KeyOperation) -> ClientOperation {
     }
 }
 
+fn diagram(timeline: &Timeline, window: (SimTime, SimTime)) -> SpaceTimeDiagram {
+    SpaceTimeDiagram::of(&Arc::new(timeline.copy(None)), window, KEY)
+}
+
 const WINDOW: (SimTime, SimTime) = (SimTime(0), SimTime(12_000_000_000));
 
 #[test]
 fn the_chart_is_the_same_from_the_present_and_from_anywhere_in_the_past() {
     let mut timeline = timeline();
-    let present = SpaceTimeDiagram::of(&timeline, WINDOW, KEY);
+    let present = diagram(&timeline, WINDOW);
     assert!(
         !present.events.is_empty() && present.arrows.len() > 6 && present.calls.len() == 4,
         "{present:?}"
     );
     for seconds in [11, 8, 5, 2, 0] {
         timeline.seek_time(SimTime(seconds * 1_000_000_000));
-        assert_eq!(SpaceTimeDiagram::of(&timeline, WINDOW, KEY), present, "seen from {seconds} s");
+        assert_eq!(diagram(&timeline, WINDOW), present, "seen from {seconds} s");
     }
 }
 
 #[test]
 fn a_window_in_the_middle_tells_the_same_of_its_stretch() {
     let mut timeline = timeline();
-    let whole = SpaceTimeDiagram::of(&timeline, WINDOW, KEY);
+    let whole = diagram(&timeline, WINDOW);
     timeline.seek_time(SimTime(9_000_000_000));
     let window = (SimTime(4_000_000_000), SimTime(8_000_000_000));
-    let part = SpaceTimeDiagram::of(&timeline, window, KEY);
+    let part = diagram(&timeline, window);
     let inside = |spot: &&DiagramEvent| spot.at.at >= window.0 && spot.at.at <= window.1;
-    let told: Vec<&String> = whole.events.iter().filter(inside).map(|spot| &spot.text).collect();
-    assert_eq!(part.events.iter().map(|spot| &spot.text).collect::<Vec<_>>(), told);
+    let told: Vec<&String> = whole.events.iter().filter(inside).map(|spot| &*spot.text).collect();
+    assert_eq!(part.events.iter().map(|spot| &*spot.text).collect::<Vec<_>>(), told);
     assert_eq!(part.known, window);
     let kinds = |chart: &SpaceTimeDiagram| chart.bars.iter().map(|bar| bar.kind.clone()).collect::<Vec<_>>();
     assert_eq!(kinds(&part), kinds(&whole), "the partition began before and ended within");
@@ -93,7 +97,7 @@ fn a_window_in_the_middle_tells_the_same_of_its_stretch() {
 
 #[test]
 fn lanes_show_what_each_replica_held() {
-    let chart = SpaceTimeDiagram::of(&timeline(), WINDOW, KEY);
+    let chart = diagram(&timeline(), WINDOW);
     let held = |node: usize| -> Vec<&str> {
         chart.visible_values[node]
             .iter()
@@ -107,7 +111,7 @@ fn lanes_show_what_each_replica_held() {
 
 #[test]
 fn a_stretch_is_stale_from_when_a_newer_write_was_acknowledged_until_that_came() {
-    let chart = SpaceTimeDiagram::of(&timeline(), WINDOW, KEY);
+    let chart = diagram(&timeline(), WINDOW);
     let seconds = |node: usize| -> Vec<Option<u64>> {
         let since = |holding: &VisibleValue| holding.stale_since.map(|since| since.0 / 1_000_000_000);
         chart.visible_values[node].iter().map(since).collect()
@@ -131,7 +135,7 @@ fn who_loses_its_disk_was_not_stale_before_for_what_it_comes_to_again() {
     timeline.advance_to(SimTime(13_000_000_000));
     timeline.apply(Command::Fault(NodeFault::Restart, NodeId(0)), CommandSource::Program).expect("accepted");
     timeline.advance_to(SimTime(20_000_000_000));
-    let chart = SpaceTimeDiagram::of(&timeline, (SimTime(0), SimTime(20_000_000_000)), KEY);
+    let chart = diagram(&timeline, (SimTime(0), SimTime(20_000_000_000)));
     let lane: Vec<_> =
         chart.visible_values[0].iter().map(|it| (it.value.as_deref(), it.stale_since.is_some())).collect();
     let red = (Some("red"), false);
@@ -140,7 +144,7 @@ fn who_loses_its_disk_was_not_stale_before_for_what_it_comes_to_again() {
 
 #[test]
 fn a_cone_is_what_following_every_path_finds() {
-    let chart = SpaceTimeDiagram::of(&timeline(), WINDOW, KEY);
+    let chart = diagram(&timeline(), WINDOW);
     for spot in &chart.events {
         let cone = CausalCone::of(&chart, spot.node, spot.order);
         let here = (spot.node, spot.order);
@@ -211,7 +215,7 @@ fn who_crashes_while_it_is_frozen_is_frozen_no_longer() {
         timeline.advance_to(SimTime(at * 1_000_000_000));
         timeline.apply(Command::Fault(fault, NodeId(0)), CommandSource::Program).expect("accepted");
     }
-    let chart = SpaceTimeDiagram::of(&timeline, (SimTime(0), SimTime(20_000_000_000)), KEY);
+    let chart = diagram(&timeline, (SimTime(0), SimTime(20_000_000_000)));
     let ends = |kind| chart.bars.iter().find(|bar| bar.kind == kind).and_then(|bar| bar.to);
     assert_eq!(ends(FaultIntervalKind::Away(NodeId(0), NodeStatus::Frozen)), Some(SimTime(13_000_000_000)));
     assert_eq!(ends(FaultIntervalKind::Away(NodeId(0), NodeStatus::Crashed)), Some(SimTime(14_000_000_000)));
