@@ -218,8 +218,8 @@ impl Anomalies {
         let ends_before =
             move |chunk: &AnomalyChunk| chunk.notes.last().is_none_or(|last| last.at.step < step);
         let chunks = self.chunks_from(self.chunks.partition_point(|chunk| ends_before(chunk)));
-        let chunks = chunks.filter(move |chunk| !ends_before(chunk));
-        chunks.flat_map(AnomalyChunk::anomalies).skip_while(move |anomaly| anomaly.at.step < step)
+        let first = move |chunk: &AnomalyChunk| chunk.notes.partition_point(|note| note.at.step < step);
+        chunks.filter(move |it| !ends_before(it)).flat_map(move |it| &it.anomalies()[first(it)..])
     }
 }
 

@@ -38,7 +38,7 @@ pub(super) fn events_since(timeline: &Timeline, after_step: u64) -> Arc<[EventLi
     let lines = facts.flat_map(|fact| {
         let is_new_step = std::mem::replace(&mut step, fact.at.step) != fact.at.step;
         let anomalies = is_new_step.then(|| anomaly_lines(timeline, fact.at.step)).into_iter().flatten();
-        anomalies.chain(event_line(Narrator { timeline }, fact)).collect::<Vec<_>>()
+        anomalies.chain(event_line(Narrator { timeline }, fact))
     });
     lines.take(MAX_EVENTS).collect()
 }

@@ -93,8 +93,12 @@ impl EventContext<'_> {
 
     /// A write with its key: `x=jam (w1)`, or `x: +1 (w2)`.
     fn write_of(&self, key: KeyId, write: WriteId) -> String {
-        let is_update = matches!((self.value)(write), Some(Value::Update(_)));
-        format!("{}{}{}", self.names.key(key), if is_update { ": " } else { "=" }, self.write(write))
+        let key = self.names.key(key);
+        match (self.value)(write) {
+            Some(update @ Value::Update(_)) => format!("{key}: {update} ({write})"),
+            Some(value) => format!("{key}={value} ({write})"),
+            None => format!("{key}={write}"),
+        }
     }
 
     fn client(&self) -> &str {

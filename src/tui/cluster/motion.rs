@@ -1,7 +1,7 @@
 //! Network partitions and messages in the streets between the cards, and the routes of messages in rows: straight across to a
 //! neighbour, else out into the street, along it, and in again. No route runs under a card.
 
-use std::{cmp::Ordering, collections::BTreeSet};
+use std::cmp::Ordering;
 
 use crate::{
     base::NodeId,
@@ -25,7 +25,8 @@ pub(super) fn draw(paint: &mut Painter<'_>, layout: &CardLayout, snapshot: &Snap
         paint.mark_cell(*cell, ColourRole::Partition);
     }
     draw_broken_links(paint, layout, snapshot);
-    Streets { layout, snapshot, partitions, labels: BTreeSet::new() }.draw_messages(paint);
+    let labels = vec![false; paint.buffer.content.len()];
+    Streets { layout, snapshot, partitions, labels }.draw_messages(paint);
 }
 
 /// The cells of partitions between cards on different sides.
@@ -73,8 +74,8 @@ struct Streets<'a> {
     layout: &'a CardLayout,
     snapshot: &'a Snapshot,
     partitions: Vec<Position>,
-    /// Cells that a message's label covers.
-    labels: BTreeSet<Position>,
+    /// For each cell of the buffer: whether a message's label covers it.
+    labels: Vec<bool>,
 }
 
 impl Streets<'_> {
@@ -148,8 +149,8 @@ impl Streets<'_> {
         let in_partition = self.partitions.contains(&path[index]);
         let is_clear = |cell: Position| {
             paint.buffer.area.contains(cell)
+                && !self.labels[paint.buffer.index_of(cell.x, cell.y)]
                 && self.layout.is_free(cell)
-                && !self.labels.contains(&cell)
                 && (in_partition || !self.partitions.contains(&cell))
         };
         let covered = |start: Position| {
@@ -164,10 +165,10 @@ impl Streets<'_> {
         let near = || ahead.iter().take(reach).chain(behind.iter().rev().take(reach)).copied();
         if let Some(start) = near().flat_map(starts).find(|start| covered(*start).all(is_clear)) {
             paint.buffer.set_line(start.x, start.y, &Line::from(label.clone()), width);
-            covered(start).for_each(|cell| _ = self.labels.insert(cell));
+            covered(start).for_each(|cell| self.labels[paint.buffer.index_of(cell.x, cell.y)] = true);
         } else if let Some(at) = near().find(|cell| is_clear(*cell)) {
             paint.cell(at, &label.content.chars().take(1).collect::<String>(), label.style);
-            self.labels.insert(at);
+            self.labels[paint.buffer.index_of(at.x, at.y)] = true;
         }
     }
 }

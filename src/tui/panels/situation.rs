@@ -287,7 +287,8 @@ fn replication_line(
 ) -> Line<'static> {
     let mut spans = Vec::new();
     let gap = if width < 80 { " " } else { "  " };
-    for (key, lost) in losses.iter().filter(|_| !snapshot.has_question()) {
+    // More than these would not fit.
+    for (key, lost) in losses.iter().take(usize::from(width) / 8 + 1).filter(|_| !snapshot.has_question()) {
         let name = paint.clip(snapshot.key_name(*key), 12);
         let of = if *key == snapshot.focus { String::new() } else { format!("of {name} ") };
         let writes = match lost {
