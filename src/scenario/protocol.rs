@@ -7,11 +7,10 @@ use serde::Deserialize;
 use crate::{
     action::{ClusterSettings, ReadConsistency},
     protocol::{leaderless::preset_config::LeaderlessConfig, table::each_protocol},
-    scenario::file::VersionVectorConfig,
 };
 
 use super::{
-    path::BorrowedPath,
+    path::PathRef,
     resolve::{ErrorText, PresetResolver, ProtocolConfig as _},
     what_if::PresetChange,
 };
@@ -28,16 +27,11 @@ macro_rules! protocols {
 
         impl ReplicationConfig {
             /// Applies the section that is given, or the defaults of the leaderless one.
-            pub(super) fn apply_to(
-                &self,
-                to: &mut PresetResolver<'_>,
-                versions: Option<VersionVectorConfig>,
-                at: &BorrowedPath<'_>,
-            ) -> Option<ErrorText> {
+            pub(super) fn apply_to(&self, to: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
                 $(if let Some(section) = &self.$key {
-                    return section.apply_to(to, versions, &at.key(stringify!($key)));
+                    return section.apply_to(to, &at.key(stringify!($key)));
                 })*
-                LeaderlessConfig::default().apply_to(to, versions, &at.key(PROTOCOLS[0]))
+                LeaderlessConfig::default().apply_to(to, &at.key(PROTOCOLS[0]))
             }
         }
 

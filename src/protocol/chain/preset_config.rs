@@ -4,19 +4,13 @@ pub use crate::action::ChainPolicy;
 use crate::{
     action::{ClusterSettings, Protocol},
     scenario::{
-        file::VersionVectorConfig,
         path::PathRef,
         resolve::{ErrorText, PresetResolver, ProtocolConfig},
     },
 };
 
 impl ProtocolConfig for ChainPolicy {
-    fn apply_to(
-        &self,
-        resolver: &mut PresetResolver,
-        _: Option<VersionVectorConfig>,
-        at: PathRef,
-    ) -> Option<ErrorText> {
+    fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         let timeout = resolver.period(self.timeout, "a timeout", &at.key("timeout"));
         let protocol = Protocol::Chain(Self { timeout });
         resolver.settings = ClusterSettings { protocol, ..ClusterSettings::plain(resolver.replica_count()) };

@@ -14,8 +14,7 @@ use crate::{
         PresetChange,
         file::{
             AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, DurationOrOff, HintsConfig,
-            OffKeyword, ReplicationFactorConfig, SpeculativeRetry, VersionVectorConfig, either::either,
-            settings::or_off,
+            OffKeyword, ReplicationFactorConfig, SpeculativeRetry, either::either, settings::or_off,
         },
         path::PathRef,
         resolve::{ErrorText, LevelUsage, PresetResolver, ProtocolConfig},
@@ -80,12 +79,7 @@ or_off!(
 or_off!(TombstonesOrOff(TombstoneRules), "`off` to keep tombstones for ever, or when replicas purge them.");
 
 impl ProtocolConfig for LeaderlessConfig {
-    fn apply_to(
-        &self,
-        resolver: &mut PresetResolver,
-        versions: Option<VersionVectorConfig>,
-        at: PathRef,
-    ) -> Option<ErrorText> {
+    fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         let copies = resolver.replication_factor(self.n.as_ref(), &at.key("n"));
         resolver.settings.set_copies(&copies);
         let anti_entropy =
@@ -97,7 +91,7 @@ impl ProtocolConfig for LeaderlessConfig {
         }
         resolver.settings.anti_entropy = anti_entropy;
         resolver.settings.protocol = Protocol::Leaderless(self.policy(resolver, at));
-        resolver.settings.truncate_at = versions.and_then(|versions| resolver.versioning(versions));
+        resolver.settings.truncate_at = resolver.vector_limit();
         let mut level = |level: Option<ConsistencyLevelConfig>, used, key| match level {
             None | Some(ConsistencyLevelConfig::Count(1)) => ConsistencyLevel::One,
             Some(level) => resolver.level(level, used, &at.key(key)),

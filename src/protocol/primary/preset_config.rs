@@ -12,7 +12,7 @@ use crate::{
     base::{NodeId, SimDuration},
     scenario::{
         PresetChange,
-        file::{ByteSize, DurabilityConfig, ElectionConfig, OffKeyword, VersionVectorConfig, either::either},
+        file::{ByteSize, DurabilityConfig, ElectionConfig, OffKeyword, either::either},
         path::PathRef,
         problem::quoted,
         resolve::{ErrorText, PresetResolver, ProtocolConfig},
@@ -120,12 +120,7 @@ pub struct MonitorConfig {
 }
 
 impl ProtocolConfig for PrimaryConfig {
-    fn apply_to(
-        &self,
-        resolver: &mut PresetResolver,
-        _: Option<VersionVectorConfig>,
-        at: PathRef,
-    ) -> Option<ErrorText> {
+    fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         let copies = resolver.replica_count();
         let write = match self.acks {
             None | Some(WriteConcern::Count(0)) => ConsistencyLevel::One,

@@ -14,7 +14,7 @@ use crate::{
     net::LatencyDistribution,
     scenario::{
         PresetChange,
-        file::{ByteSize, LatencyConfig, VersionVectorConfig},
+        file::{ByteSize, LatencyConfig},
         path::{BorrowedPath, PathRef},
         resolve::{ErrorText, PresetResolver, ProtocolConfig},
         systems::find_profile,
@@ -265,12 +265,7 @@ impl PostgresConfig {
 }
 
 impl ProtocolConfig for PostgresConfig {
-    fn apply_to(
-        &self,
-        resolver: &mut PresetResolver,
-        _: Option<VersionVectorConfig>,
-        at: PathRef,
-    ) -> Option<ErrorText> {
+    fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         let usual = self.shared_policy(SqlDialect::Postgres, resolver, at);
         let patroni = resolver.patroni((self.failover, self.patroni.as_ref()), at);
         let (timeout, timeout_at) = (self.wal_receiver_timeout, at.key("wal_receiver_timeout"));
@@ -291,12 +286,7 @@ impl ProtocolConfig for PostgresConfig {
 }
 
 impl ProtocolConfig for MariadbConfig {
-    fn apply_to(
-        &self,
-        resolver: &mut PresetResolver,
-        _: Option<VersionVectorConfig>,
-        at: PathRef,
-    ) -> Option<ErrorText> {
+    fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         let usual = self.shared_policy(SqlDialect::Mariadb, resolver, at);
         let wait =
             resolver.time_limit(self.rpl_semi_sync_master_timeout, &at.key("rpl_semi_sync_master_timeout"));

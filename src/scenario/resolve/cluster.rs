@@ -95,7 +95,7 @@ impl PresetResolver<'_> {
 
     pub(super) fn cluster(&mut self, cluster: &ClusterConfig, at: PathRef) {
         let replication = cluster.replication.clone().unwrap_or_default();
-        let no_conflicts = replication.apply_to(self, cluster.versions, &at.key("replication"));
+        let no_conflicts = replication.apply_to(self, &at.key("replication"));
         let own = self.settings.protocol.conflicts();
         self.settings.conflicts =
             own.unwrap_or(self.with_sibling_tracking(cluster.conflicts.unwrap_or_default()));

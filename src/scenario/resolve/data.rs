@@ -73,7 +73,13 @@ impl PresetResolver<'_> {
 
     /// `siblings` with the kind of versions that the cluster has.
     pub(super) fn with_sibling_tracking(&self, policy: ConflictResolution) -> ConflictResolution {
-        if policy == ConflictResolution::Siblings { self.sibling_tracking } else { policy }
+        let has_one_vector = self.settings.protocol.has_no_leader()
+            && self.versions.is_some_and(|versions| versions.kind == Some(VersionVectorKind::Vector));
+        if has_one_vector && policy == ConflictResolution::Siblings {
+            ConflictResolution::VectorSiblings
+        } else {
+            policy
+        }
     }
 
     fn counter_amount(&mut self, amount: u64, at: PathRef) -> u32 {
@@ -150,7 +156,7 @@ impl PresetResolver<'_> {
         let conflicts = self.settings.conflicts;
         let vector = ConflictResolution::VectorSiblings;
         let is_used = conflicts == vector || self.settings.kinds.contains(&ValueKind::Register(vector));
-        if self.sibling_tracking == vector && !is_used {
+        if self.with_sibling_tracking(ConflictResolution::Siblings) == vector && !is_used {
             let help = "write `conflicts: siblings` beside `versions`";
             self.add_error(&at.key("kind"), "one vector for all siblings, and nothing keeps siblings", help);
         }

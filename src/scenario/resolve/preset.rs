@@ -9,7 +9,6 @@ use std::{path::Path as FilePath, sync::Arc};
 use crate::{
     action::ClusterSettings,
     base::{KeyId, Seed},
-    data::ConflictResolution,
     scenario::{
         Expectation, Scenario,
         correction_trial::try_corrections,
@@ -62,7 +61,7 @@ fn resolve(preset: &Preset, locations: &DocumentTree) -> Result<Scenario, Docume
         partitions: NameTable::default(),
         settings: ClusterSettings::plain(1),
         has_workload: preset.workload.is_some(),
-        sibling_tracking: ConflictResolution::Siblings,
+        versions: preset.cluster.versions,
     };
     let scenario = resolver.preset(preset);
     resolver.report.finish()?;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::{
     action::{ClusterSettings, WritePropagation},
     base::{ClientId, KeyId, NodeId, SimDuration},
-    data::{ConflictResolution, Value},
+    data::Value,
     scenario::{
         file::{Literal, SignedDuration, VersionVectorConfig},
         limits::{MAX_NAME_LENGTH, MAX_SPAN, MAX_VALUE_LENGTH, MIN_PERIOD},
@@ -37,8 +37,8 @@ pub(crate) struct PresetResolver<'a> {
     /// The settings at this point of the file: a script may change N, and levels must not exceed it.
     pub(crate) settings: ClusterSettings,
     pub(super) has_workload: bool,
-    /// The meaning of `conflicts: siblings` here: dotted versions, or one vector for all siblings.
-    pub(super) sibling_tracking: ConflictResolution,
+    /// `cluster.versions`, which means something only to leaderless replicas.
+    pub(crate) versions: Option<VersionVectorConfig>,
 }
 
 pub(crate) use crate::action::ErrorText;
@@ -50,12 +50,7 @@ pub(super) type NumberedItems<'a, T> = std::iter::Enumerate<std::slice::Iter<'a,
 pub(crate) trait ProtocolConfig {
     /// Applies the section to the settings. Returns the error for a preset that also sets `conflicts`; `None` if the
     /// protocol allows that.
-    fn apply_to(
-        &self,
-        to: &mut PresetResolver<'_>,
-        versions: Option<VersionVectorConfig>,
-        at: PathRef,
-    ) -> Option<ErrorText>;
+    fn apply_to(&self, to: &mut PresetResolver<'_>, at: PathRef) -> Option<ErrorText>;
 
     /// Changes that might prevent an anomaly, the likeliest first; `None` if another protocol runs. `inside` is the path of
     /// the section.

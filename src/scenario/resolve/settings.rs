@@ -9,13 +9,12 @@ use crate::{
         PrimaryPolicy, ReplicaWait, ReplicationFactor, SettingChange,
     },
     base::{NodeId, Probability, SimDuration},
-    data::ConflictResolution,
     net::{LinkChange, LinkSelector},
     scenario::{
         file::{
             AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, GossipConfig,
             HintsConfig, LatencyConfig, ReplicaWaitConfig, ReplicationFactorConfig, SettingsStep,
-            SnapshotInterval, VersionVectorConfig, VersionVectorKind,
+            SnapshotInterval,
         },
         limits::{MAX_LATENCY_PERCENT, MAX_REPLICAS, MAX_SET_LINKS},
         path::{BorrowedPath, PathRef},
@@ -324,12 +323,9 @@ impl PresetResolver<'_> {
         ReplicaWait { replicas: u16::try_from(replicas).unwrap_or(u16::MAX), timeout }
     }
 
-    /// Sets the kind of versions for siblings, and returns the largest number of entries of a vector.
-    pub(crate) fn versioning(&mut self, versions: VersionVectorConfig) -> Option<u16> {
-        if versions.kind == Some(VersionVectorKind::Vector) {
-            self.sibling_tracking = ConflictResolution::VectorSiblings;
-        }
-        let most = versions.truncate_at?;
+    /// The largest number of entries of a version vector.
+    pub(crate) fn vector_limit(&mut self) -> Option<u16> {
+        let most = self.versions?.truncate_at?;
         if most == 0 {
             let at = BorrowedPath::Root.key("cluster");
             let (at, help) = (at.key("versions"), "write 1 or more; Dynamo used 10");

@@ -14,7 +14,7 @@ use crate::{
     data::ValueKind,
     scenario::{
         PresetChange,
-        file::{ElectionConfig, VersionVectorConfig},
+        file::ElectionConfig,
         path::{BorrowedPath, PathRef},
         problem::quoted,
         resolve::{ErrorText, LevelUsage, PresetResolver, ProtocolConfig},
@@ -68,13 +68,8 @@ pub enum RegionReplicationKind {
 }
 
 impl ProtocolConfig for MultiRegionConfig {
-    fn apply_to(
-        &self,
-        resolver: &mut PresetResolver,
-        versions: Option<VersionVectorConfig>,
-        at: PathRef,
-    ) -> Option<ErrorText> {
-        if versions.is_some() {
+    fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
+        if resolver.versions.is_some() {
             let versions = BorrowedPath::Root.key("cluster");
             resolver.add_error(&versions.key("versions"), "regions do not tell siblings apart", "remove it");
         }
