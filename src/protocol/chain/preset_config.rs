@@ -2,7 +2,7 @@
 
 pub use crate::action::ChainPolicy;
 use crate::{
-    action::{ClusterSettings, Protocol},
+    action::Protocol,
     scenario::{
         path::PathRef,
         resolve::{ErrorText, PresetResolver, ProtocolConfig},
@@ -12,8 +12,7 @@ use crate::{
 impl ProtocolConfig for ChainPolicy {
     fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         let timeout = resolver.period(self.timeout, "a timeout", &at.key("timeout"));
-        let protocol = Protocol::Chain(Self { timeout });
-        resolver.settings = ClusterSettings { protocol, ..ClusterSettings::plain(resolver.replica_count()) };
+        resolver.settings.protocol = Protocol::Chain(Self { timeout });
         let help = "remove it: the head puts all writes in one order, so none conflict";
         Some(("in a chain nothing is concurrent", help))
     }

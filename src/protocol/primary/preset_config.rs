@@ -122,24 +122,19 @@ pub struct MonitorConfig {
 impl ProtocolConfig for PrimaryConfig {
     fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         let copies = resolver.replica_count();
-        let write = match self.acks {
+        resolver.settings.write_level = match self.acks {
             None | Some(WriteConcern::Count(0)) => ConsistencyLevel::One,
             Some(WriteConcern::Named(_)) => ConsistencyLevel::Quorum,
             Some(WriteConcern::Count(count)) => ConsistencyLevel::Exactly(
                 resolver.count_up_to(count, copies - 1, "replicas", &at.key("acks")) + 1,
             ),
         };
-        let protocol = Protocol::Primary(Box::new(self.policy(resolver, at)));
-        resolver.settings = ClusterSettings {
-            write_level: write,
-            read_level: match self.read_concern {
-                None | Some(ReadConcern::Local) => ConsistencyLevel::One,
-                Some(ReadConcern::Majority) => ConsistencyLevel::Majority,
-            },
-            timeout: resolver.timeout(self.timeout, at),
-            protocol,
-            ..ClusterSettings::plain(copies)
+        resolver.settings.read_level = match self.read_concern {
+            None | Some(ReadConcern::Local) => ConsistencyLevel::One,
+            Some(ReadConcern::Majority) => ConsistencyLevel::Majority,
         };
+        resolver.settings.protocol = Protocol::Primary(Box::new(self.policy(resolver, at)));
+        resolver.settings.timeout = resolver.timeout(self.timeout, at);
         let help = "remove it: the primary puts all writes in one order, so none conflict";
         Some(("under a primary nothing is concurrent", help))
     }

@@ -196,8 +196,8 @@ impl PresetResolver<'_> {
             let message = format!("the system is {other}, but these are the settings of another");
             self.add_error(at, message, format!("call this section `{other}`"));
         }
-        let (timeout, protocol) = (self.timeout(timeout, at), Protocol::Sql(Box::new(policy)));
-        self.settings = ClusterSettings { timeout, protocol, ..ClusterSettings::plain(self.replica_count()) };
+        self.settings.protocol = Protocol::Sql(Box::new(policy));
+        self.settings.timeout = self.timeout(timeout, at);
         let help = "remove it: the primary puts all writes in one order, so none conflict";
         ("under a primary nothing is concurrent", help)
     }

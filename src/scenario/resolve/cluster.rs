@@ -94,6 +94,7 @@ impl PresetResolver<'_> {
     }
 
     pub(super) fn cluster(&mut self, cluster: &ClusterConfig, at: PathRef) {
+        self.settings.copies = self.replica_count();
         let replication = cluster.replication.clone().unwrap_or_default();
         let no_conflicts = replication.apply_to(self, &at.key("replication"));
         let own = self.settings.protocol.conflicts();

@@ -48,8 +48,8 @@ pub(super) type NumberedItems<'a, T> = std::iter::Enumerate<std::slice::Iter<'a,
 
 /// The section of one protocol.
 pub(crate) trait ProtocolConfig {
-    /// Applies the section to the settings. Returns the error for a preset that also sets `conflicts`; `None` if the
-    /// protocol allows that.
+    /// Applies the section to the settings, which are the plainest so far: every replica holds every key. Returns the error
+    /// for a preset that also sets `conflicts`; `None` if the protocol allows that.
     fn apply_to(&self, to: &mut PresetResolver<'_>, at: PathRef) -> Option<ErrorText>;
 
     /// Changes that might prevent an anomaly, the likeliest first; `None` if another protocol runs. `inside` is the path of

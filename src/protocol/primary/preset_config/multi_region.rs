@@ -86,13 +86,10 @@ impl ProtocolConfig for MultiRegionConfig {
         };
         let pre_vote = self.election.is_none_or(ElectionConfig::has_pre_vote);
         let policy = PrimaryPolicy { groups, ack_every, failover, pre_vote, regions: Some(regions), ..usual };
-        resolver.settings = ClusterSettings {
-            write_level: ConsistencyLevel::Quorum,
-            read_level: ConsistencyLevel::Fresh(read),
-            timeout: resolver.timeout(self.timeout, at),
-            protocol: Protocol::Primary(Box::new(policy)),
-            ..ClusterSettings::plain(resolver.replica_count())
-        };
+        resolver.settings.protocol = Protocol::Primary(Box::new(policy));
+        resolver.settings.write_level = ConsistencyLevel::Quorum;
+        resolver.settings.read_level = ConsistencyLevel::Fresh(read);
+        resolver.settings.timeout = resolver.timeout(self.timeout, at);
         let help = "remove it: between regions the last writer wins, or there is one log";
         Some(("regions have a rule of their own", help))
     }
