@@ -44,12 +44,10 @@ mod replication_event;
 mod stream;
 mod write;
 
-pub use link::{ConnectionId, MemberTimer};
+pub use link::{ConnectionId, ConnectionState, MemberTimer};
 pub use log::ENTRY_BYTES;
 pub use message::{DataSetInfo, ElectionKind, MemberReport, ReplicaSetMessage, ResyncAnswer};
 pub use psync::{EpochHistory, LeaderEpoch, ReplicationId, ReplicationIdPair};
 pub use regions::{LogPosition, RegionMessage, WriteBatch};
 pub use replica::ReplicaSetMember;
-pub use replication_event::{
-    ConnectionState, DiscardReason, MemberRole, PromotionCause, ReplicationEvent, Resync,
-};
+pub use replication_event::{DiscardReason, MemberRole, PromotionCause, ReplicationEvent, Resync};

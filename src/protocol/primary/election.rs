@@ -23,7 +23,7 @@ use crate::{
 
 use super::{
     ElectionKind, MemberRole, MemberTimer, PromotionCause, ReplicaSetMember, ReplicaSetMessage as Message,
-    ReplicationEvent, link::UpstreamConnection, member_context::MemberContext,
+    ReplicationEvent, link::ConnectionState, member_context::MemberContext,
 };
 
 impl ReplicaSetMember {
@@ -92,7 +92,7 @@ impl ReplicaSetMember {
         self.election.last_heard = ctx.now();
         self.election.votes = Some((term, vec![ctx.me]));
         self.role = MemberRole::Replica { of: None };
-        self.upstream = UpstreamConnection::Down;
+        self.upstream = ConnectionState::Down;
         ctx.emit(ReplicationEvent::StartedElection { term });
         self.request_votes(ElectionKind::Member, ctx);
     }
@@ -183,7 +183,7 @@ impl ReplicaSetMember {
         } else {
             // The term of the earlier primary is over: this member must not accept its writes any more.
             self.role = MemberRole::Replica { of: None };
-            self.upstream = UpstreamConnection::Down;
+            self.upstream = ConnectionState::Down;
         }
     }
 }

@@ -1,6 +1,5 @@
 //! The two ends of a connection between a replica and its primary, and the timers of a member.
 
-use super::ConnectionState;
 use crate::base::{NodeId, OperationId, SimTime};
 
 /// The number of a connection, unique for the replica that opens it.
@@ -34,28 +33,19 @@ impl Follower {
 
 /// The replica's end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(super) enum UpstreamConnection {
+pub enum ConnectionState {
+    /// It has no connection.
     #[default]
     Down,
-    Connecting {
-        session: ConnectionId,
-    },
-    Up {
-        session: ConnectionId,
-    },
+    /// It has asked the primary, and waits for the answer.
+    Connecting { session: ConnectionId },
+    /// The primary has answered, and streams its writes.
+    Up { session: ConnectionId },
 }
 
-impl UpstreamConnection {
+impl ConnectionState {
     pub(super) fn has_session(self, session: ConnectionId) -> bool {
         self == Self::Connecting { session } || self == Self::Up { session }
-    }
-
-    pub(super) fn state(self) -> ConnectionState {
-        match self {
-            Self::Down => ConnectionState::Down,
-            Self::Connecting { .. } => ConnectionState::Connecting,
-            Self::Up { .. } => ConnectionState::Up,
-        }
     }
 }
 

@@ -71,7 +71,7 @@ impl Simulation {
             term: member.term,
             replid: member.identity.replid,
             offset: member.log.end(),
-            link: member.upstream.state(),
+            link: member.upstream,
             behind: primary.and_then(|primary| self.behind(node, primary)),
             lag: follower.map(|follower| self.position().at.since(follower.last_heard)),
             rolled_back: (member.rolled_back_count, member.rolled_back.clone()),

@@ -9,7 +9,7 @@ use crate::{
     protocol::{ClientRequest, EventKind},
 };
 
-use super::{ConnectionId, LogPosition, link::UpstreamConnection, member_context::MemberContext};
+use super::{ConnectionId, LogPosition, link::ConnectionState, member_context::MemberContext};
 
 /// Only the leader of a region is connected to other regions.
 #[derive(Debug, Clone, Default)]
@@ -38,7 +38,7 @@ pub(super) struct RegionalState {
 pub(super) struct UpstreamRegion {
     /// The member that is asked, by index in that region.
     pub(super) contact: usize,
-    pub(super) link: UpstreamConnection,
+    pub(super) link: ConnectionState,
     /// The position up to which this region has the other's log; `None`: unknown.
     pub(super) position: Option<LogPosition>,
     /// The offset that was acknowledged last.
@@ -68,7 +68,7 @@ impl RegionalState {
             upstream.contact = group.members.iter().position(|member| *member == node).unwrap_or(0);
             upstream.position = leads.then(LogPosition::default);
             if leads && regions.feeds(region, state.home) {
-                upstream.link = UpstreamConnection::Up { session: 1 };
+                upstream.link = ConnectionState::Up { session: 1 };
             }
             state.upstreams.push(upstream);
             let downstream = DownstreamRegion { node, session: 1, scanned: 0, announced: 0 };
@@ -80,7 +80,7 @@ impl RegionalState {
 
     pub(super) fn reset_connections(&mut self) {
         for upstream in &mut self.upstreams {
-            upstream.link = UpstreamConnection::Down;
+            upstream.link = ConnectionState::Down;
             upstream.position = None;
             upstream.acknowledged = 0;
         }

@@ -13,7 +13,7 @@ use super::{
     ConnectionId, DataSetInfo, ElectionKind, EpochHistory, LeaderEpoch, MemberReport, MemberRole,
     MemberTimer, PromotionCause, ReplicaSetMessage as Message, ReplicationEvent, ReplicationId,
     ReplicationIdPair,
-    link::{Follower, PeerLink, UpstreamConnection},
+    link::{ConnectionState, Follower, PeerLink},
     log::ReplicationLog,
     member_context::MemberContext,
     monitor::Monitor,
@@ -52,7 +52,7 @@ pub struct ReplicaSetMember {
     pub(super) run_id: u64,
     pub(super) replicating_writes: OperationTable<ReplicatingWrite>,
     pub(super) followers: Vec<Follower>,
-    pub(super) upstream: UpstreamConnection,
+    pub(super) upstream: ConnectionState,
     /// Replicas that need all data, with their connections.
     pub(super) awaiting_full_resync: Vec<PeerLink>,
     /// Replicas for which it copies all data, and since when.
@@ -128,11 +128,7 @@ impl ReplicaSetMember {
             run_id: run_id(seed, me, 0),
             replicating_writes: OperationTable::default(),
             followers: replicas.map(follower).collect(),
-            upstream: if is_primary {
-                UpstreamConnection::Down
-            } else {
-                UpstreamConnection::Up { session: 1 }
-            },
+            upstream: if is_primary { ConnectionState::Down } else { ConnectionState::Up { session: 1 } },
             awaiting_full_resync: Vec::new(),
             running_resyncs: Vec::new(),
             handover: None,
@@ -297,7 +293,7 @@ impl ReplicaSetMember {
         self.followers.clear();
         self.awaiting_full_resync.clear();
         self.running_resyncs.clear();
-        self.upstream = UpstreamConnection::Down;
+        self.upstream = ConnectionState::Down;
     }
 
     /// A new actor, and the id of the data set that begins with it. Each leadership has its own: if its last

@@ -1,4 +1,4 @@
-//! Events in a replica set, as facts report them, and the roles and connections of its members.
+//! Events in a replica set, as facts report them, and the roles of its members.
 
 use serde::Serialize;
 
@@ -89,13 +89,4 @@ impl MemberRole {
     pub(super) fn primary(self, me: NodeId) -> Option<NodeId> {
         if let Self::Replica { of } = self { of } else { Some(me) }
     }
-}
-
-/// A replica's connection to its primary.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ConnectionState {
-    Down,
-    /// It has asked the primary, and waits for the answer.
-    Connecting,
-    Up,
 }

@@ -15,7 +15,7 @@ use crate::{
 use super::{
     ConnectionId, DataSetInfo, DiscardReason, MemberRole, MemberTimer, ReplicaSetMember,
     ReplicaSetMessage as Message, ReplicationEvent, Resync, ResyncAnswer,
-    link::{Follower, PeerLink, UpstreamConnection},
+    link::{ConnectionState, Follower, PeerLink},
     member_context::MemberContext,
 };
 
@@ -33,11 +33,11 @@ impl ReplicaSetMember {
             MemberRole::Replica { of: None } => {}
             MemberRole::Replica { of: Some(primary) } => match self.upstream {
                 // If a process is gone, its machine resets the connection at once.
-                _ if !ctx.is_believed_up(primary) => self.upstream = UpstreamConnection::Down,
-                UpstreamConnection::Up { .. } if self.has_lost_its_primary(primary, ctx) => self.connect(ctx),
-                UpstreamConnection::Down => self.connect(ctx),
-                UpstreamConnection::Connecting { session } => self.send_psync(primary, session, ctx),
-                UpstreamConnection::Up { session } => {
+                _ if !ctx.is_believed_up(primary) => self.upstream = ConnectionState::Down,
+                ConnectionState::Up { .. } if self.has_lost_its_primary(primary, ctx) => self.connect(ctx),
+                ConnectionState::Down => self.connect(ctx),
+                ConnectionState::Connecting { session } => self.send_psync(primary, session, ctx),
+                ConnectionState::Up { session } => {
                     let (offset, round) = (self.log.end(), Some(self.cron_count));
                     ctx.send(primary, Message::Ack { session, offset, round });
                 }
@@ -83,12 +83,12 @@ impl ReplicaSetMember {
     pub(super) fn connect(&mut self, ctx: &mut MemberContext) {
         let MemberRole::Replica { of: Some(primary) } = self.role else { return };
         if !ctx.is_believed_up(primary) {
-            self.upstream = UpstreamConnection::Down;
+            self.upstream = ConnectionState::Down;
             return;
         }
         self.sessions += 1;
         let session = self.sessions;
-        self.upstream = UpstreamConnection::Connecting { session };
+        self.upstream = ConnectionState::Connecting { session };
         self.send_psync(primary, session, ctx);
     }
 
@@ -169,8 +169,7 @@ impl ReplicaSetMember {
         ctx: &mut MemberContext,
     ) {
         let PeerLink { node: from, session } = link;
-        if self.upstream == (UpstreamConnection::Up { session }) || !self.accepts(link, answer.data.term, ctx)
-        {
+        if self.upstream == (ConnectionState::Up { session }) || !self.accepts(link, answer.data.term, ctx) {
             return;
         }
         if let Resync::Partial { missed } = answer.how {
@@ -184,7 +183,7 @@ impl ReplicaSetMember {
         } else {
             self.install_snapshot(answer, ctx);
         }
-        self.upstream = UpstreamConnection::Up { session };
+        self.upstream = ConnectionState::Up { session };
         let (replid, offset) = (self.identity.replid, self.log.end());
         ctx.emit(ReplicationEvent::Resynced { from, how: answer.how, replid, offset });
         ctx.send(from, Message::Ack { session, offset, round: Some(session << 32) });
@@ -192,7 +191,7 @@ impl ReplicaSetMember {
 
     /// The primary sent the write that follows `start`.
     pub(super) fn on_data(&mut self, start: u64, version: &Arc<Version>, ctx: &mut MemberContext) {
-        if matches!(self.upstream, UpstreamConnection::Connecting { .. }) || start > self.log.end() {
+        if matches!(self.upstream, ConnectionState::Connecting { .. }) || start > self.log.end() {
             // The answer to `Psync` was lost, or there is a hole in the stream.
             self.connect(ctx);
         } else if start == self.log.end() {
@@ -218,7 +217,7 @@ impl ReplicaSetMember {
     }
 
     pub(super) fn on_get_ack(&mut self, from: NodeId, session: ConnectionId, ctx: &mut MemberContext) {
-        if self.upstream == (UpstreamConnection::Up { session }) {
+        if self.upstream == (ConnectionState::Up { session }) {
             ctx.send(from, Message::Ack { session, offset: self.log.end(), round: None });
         } else if !self.upstream.has_session(session) {
             ctx.send(from, Message::Reset { session });
@@ -265,7 +264,7 @@ impl ReplicaSetMember {
         let Some(session) = session else { return };
         if !self.is_upstream(PeerLink { node: from, session }) {
             ctx.send(from, Message::Reset { session });
-        } else if self.upstream == (UpstreamConnection::Up { session }) {
+        } else if self.upstream == (ConnectionState::Up { session }) {
             if offset > self.log.end() {
                 // The writes before this ping should have come before it: there is a hole.
                 return self.connect(ctx);
@@ -293,7 +292,7 @@ impl ReplicaSetMember {
         if term > self.term {
             self.on_newer_term(term, primary, ctx);
         } else if self.follows(from) {
-            self.upstream = UpstreamConnection::Down;
+            self.upstream = ConnectionState::Down;
             // An administrator promoted two members in one term, and this one followed the one that gave way.
             if term == self.term && ctx.policy.failover == FailoverMode::Manual {
                 self.on_newer_term(term, primary, ctx);

@@ -18,7 +18,7 @@ use crate::{
 };
 
 use super::{
-    MemberRole, MemberTimer, ReplicaSetMember, ReplicaSetMessage, link::UpstreamConnection,
+    MemberRole, MemberTimer, ReplicaSetMember, ReplicaSetMessage, link::ConnectionState,
     member_context::MemberContext, regional::reject_outdated, replica::ReplicatingWrite,
 };
 
@@ -33,7 +33,7 @@ impl ReplicaSetMember {
         match self.role {
             MemberRole::Primary => self.execute(request, ctx),
             MemberRole::Replica { .. } if answers_reads && request.is_read() => {
-                let is_connected = matches!(self.upstream, UpstreamConnection::Up { .. });
+                let is_connected = matches!(self.upstream, ConnectionState::Up { .. });
                 let answer = if is_connected || ctx.policy.cut_off == DisconnectedReads::Answer {
                     self.read(request, ctx)
                 } else {

@@ -206,8 +206,8 @@ fn add_member(fields: &mut FieldWriter<'_, '_>, view: &ReplicaView, snapshot: &S
             |lag| format!("{of} heard its offset {lag} ago"),
         );
         let link = match member.link {
-            ConnectionState::Up => "up",
-            ConnectionState::Connecting => "connecting",
+            ConnectionState::Up { .. } => "up",
+            ConnectionState::Connecting { .. } => "connecting",
             ConnectionState::Down => "down",
         };
         fields.add("link", &format!("{link}; {heard}"));
@@ -243,8 +243,8 @@ fn add_region(fields: &mut FieldWriter<'_, '_>, view: &RegionView, role: MemberR
 
 fn describe_upstream(upstream: &UpstreamView) -> String {
     let link = match upstream.link {
-        ConnectionState::Up => "connected",
-        ConnectionState::Connecting => "connecting",
+        ConnectionState::Up { .. } => "connected",
+        ConnectionState::Connecting { .. } => "connecting",
         ConnectionState::Down => "no link",
     };
     let behind = match upstream.behind {

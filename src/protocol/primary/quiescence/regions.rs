@@ -33,7 +33,7 @@ impl Simulation {
             let leader = self.primaries().find(|leader| policy.group_index(*leader) == region);
             let end = leader.and_then(|leader| self.member(leader)).map(|leader| leader.log.end());
             let behind = end.zip(upstream.position).map(|(end, taken)| end.saturating_sub(taken.offset));
-            UpstreamView { from: Arc::clone(&regions.names[region]), link: upstream.link.state(), behind }
+            UpstreamView { from: Arc::clone(&regions.names[region]), link: upstream.link, behind }
         });
         Some(RegionView { name: Arc::clone(&regions.names[home]), upstreams: upstreams.collect() })
     }

@@ -15,7 +15,7 @@ use crate::{
 
 use super::super::{
     DiscardReason, EpochHistory, LeaderEpoch, MemberRole, ReplicaSetMember, ReplicationEvent, Resync,
-    link::{PeerLink, UpstreamConnection},
+    link::{ConnectionState, PeerLink},
     log::ENTRY_BYTES,
     member_context::MemberContext,
     regional::{DownstreamRegion, reject_outdated},
@@ -66,10 +66,10 @@ impl ReplicaSetMember {
             let members = &ctx.policy.groups[region].members;
             let is_alive = members.get(upstream.contact).is_some_and(|node| ctx.is_believed_up(*node))
                 && now.since(upstream.last_heard) <= timeout;
-            if is_alive && matches!(upstream.link, UpstreamConnection::Up { .. }) {
+            if is_alive && matches!(upstream.link, ConnectionState::Up { .. }) {
                 continue;
             }
-            if upstream.link != UpstreamConnection::Down {
+            if upstream.link != ConnectionState::Down {
                 upstream.contact = (upstream.contact + 1) % members.len();
             }
             lost.push(region);
@@ -89,13 +89,13 @@ impl ReplicaSetMember {
         let (members, upstream) = (&ctx.policy.groups[region].members, &mut self.regional.upstreams[region]);
         let is_up = |i: &usize| ctx.is_believed_up(members[(upstream.contact + i) % members.len()]);
         let Some(next) = (0..members.len()).find(is_up) else {
-            upstream.link = UpstreamConnection::Down;
+            upstream.link = ConnectionState::Down;
             return;
         };
         upstream.contact = (upstream.contact + next) % members.len();
         self.sessions += 1;
         let session = self.sessions;
-        upstream.link = UpstreamConnection::Connecting { session };
+        upstream.link = ConnectionState::Connecting { session };
         upstream.last_heard = ctx.now();
         ctx.send_to_region(members[upstream.contact], RegionMessage::Resync { session, have });
     }
@@ -192,7 +192,7 @@ impl ReplicaSetMember {
     fn acknowledge_regions(&mut self, round: Option<u64>, ctx: &mut MemberContext) {
         let has_one_log = ctx.one_log().is_some();
         for (region, upstream) in self.regional.upstreams.iter_mut().enumerate() {
-            let UpstreamConnection::Up { session } = upstream.link else { continue };
+            let ConnectionState::Up { session } = upstream.link else { continue };
             let position = upstream.position.map_or(0, |position| position.offset);
             let offset = if has_one_log { self.regional.committed } else { position };
             let is_news = has_one_log && offset > upstream.acknowledged;
@@ -254,8 +254,8 @@ impl ReplicaSetMember {
     pub(super) fn on_not_leader(&mut self, link: PeerLink, leader: Option<NodeId>, ctx: &mut MemberContext) {
         let region = ctx.policy.group_index(link.node);
         let (members, upstream) = (&ctx.policy.groups[region].members, &mut self.regional.upstreams[region]);
-        if upstream.link == (UpstreamConnection::Connecting { session: link.session }) {
-            upstream.link = UpstreamConnection::Down;
+        if upstream.link == (ConnectionState::Connecting { session: link.session }) {
+            upstream.link = ConnectionState::Down;
             let known = leader.and_then(|leader| members.iter().position(|member| *member == leader));
             upstream.contact = known.unwrap_or((upstream.contact + 1) % members.len());
         }
@@ -266,7 +266,7 @@ impl ReplicaSetMember {
         let region = ctx.policy.group_index(link.node);
         let position = self.position_in(region, ctx);
         let upstream = &mut self.regional.upstreams[region];
-        if upstream.link != (UpstreamConnection::Up { session: link.session }) {
+        if upstream.link != (ConnectionState::Up { session: link.session }) {
             return;
         }
         upstream.last_heard = ctx.now();
@@ -291,8 +291,8 @@ impl ReplicaSetMember {
             // There is a hole in the stream, or the answer to `Resync` was lost.
             return self.connect_region(region, ctx);
         }
-        let was_connecting = matches!(upstream.link, UpstreamConnection::Connecting { .. });
-        upstream.link = UpstreamConnection::Up { session };
+        let was_connecting = matches!(upstream.link, ConnectionState::Connecting { .. });
+        upstream.link = ConnectionState::Up { session };
         if end.offset > upstream.position.map_or(0, |position| position.offset) || start.is_none() {
             upstream.position = Some(*end);
         }

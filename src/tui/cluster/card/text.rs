@@ -247,10 +247,10 @@ pub(super) fn describe_upstream(paint: &Painter<'_>, ctx: CardContext<'_>, width
             let state = match (ctx.replica().status, member.link) {
                 (NodeStatus::Crashed, _) | (_, ConnectionState::Down) => ", no link".into(),
                 // A frozen replica keeps its connection, and the stream waits in it.
-                (_, ConnectionState::Up) => {
+                (_, ConnectionState::Up { .. }) => {
                     member.lag.map_or_else(String::new, |lag| format!(", heard {lag} ago"))
                 }
-                (_, ConnectionState::Connecting) => ", connecting".into(),
+                (_, ConnectionState::Connecting { .. }) => ", connecting".into(),
             };
             let of = format!("of {}", paint.clip(ctx.snapshot.replica_name(of), 9));
             if of.width() + state.width() <= width { of + &state } else { of }
