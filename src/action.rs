@@ -40,7 +40,7 @@ pub use condition::{
     Condition, CountRange, ExpectedOutcome, HistoryModel, OperationCondition, ReadCondition,
     ReplicaCondition, SessionGuarantee,
 };
-pub use level::{ConsistencyLevel, CountedReplicas, LevelError, RequiredResponses, quorum};
+pub use level::{ConsistencyLevel, CountedReplicas, LevelError, LevelUsage, RequiredResponses, quorum};
 pub use node_fault::{NodeFault, NodeFaultInfo, NodeStatus};
 pub use operation_kind::OperationKind;
 pub use promotion::PromotionMethod;

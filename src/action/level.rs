@@ -122,6 +122,15 @@ impl ConsistencyLevel {
     }
 }
 
+/// The operations that a level applies to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LevelUsage {
+    Write,
+    Read,
+    /// The level of a client.
+    Both,
+}
+
 /// Why a level means nothing here.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum LevelError {

@@ -5,13 +5,13 @@ mod unsupported_settings;
 use serde::Deserialize;
 
 use crate::{
-    action::{ClusterSettings, ReadConsistency},
+    action::{ClusterSettings, ErrorText, ReadConsistency},
     protocol::{leaderless::preset_config::LeaderlessConfig, table::each_protocol},
 };
 
 use super::{
     path::PathRef,
-    resolve::{ErrorText, PresetResolver, ProtocolConfig as _},
+    resolve::{PresetResolver, ProtocolConfig as _},
     what_if::PresetChange,
 };
 

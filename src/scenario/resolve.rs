@@ -22,4 +22,4 @@ mod script;
 mod settings;
 
 use resolver::LineMode;
-pub(crate) use resolver::{ErrorText, LevelUsage, PresetResolver, ProtocolConfig};
+pub(crate) use resolver::{PresetResolver, ProtocolConfig};

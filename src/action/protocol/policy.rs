@@ -3,7 +3,7 @@
 use crate::{
     action::{
         OperationKind, PromotionMethod,
-        level::{ConsistencyLevel, LevelError},
+        level::{ConsistencyLevel, LevelError, LevelUsage},
     },
     base::{NodeId, SimDuration},
     data::ConflictResolution,
@@ -59,8 +59,8 @@ pub trait ProtocolPolicy {
         level.reject_freshness()
     }
 
-    /// The error and help for a preset that has `level` for `operation` (`None`: for both); `None` if that is allowed.
-    fn level_error(&self, _level: ConsistencyLevel, _operation: Option<OperationKind>) -> Option<ErrorText> {
+    /// The error and help for a preset that uses `level` in this way; `None` if that is allowed.
+    fn level_error(&self, _level: ConsistencyLevel, _used: LevelUsage) -> Option<ErrorText> {
         None
     }
 

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    action::{ConsistencyLevel, ErrorText, OperationKind, ProtocolPolicy, SettingGroup},
+    action::{ConsistencyLevel, ErrorText, LevelUsage, ProtocolPolicy, SettingGroup},
     base::SimDuration,
 };
 
@@ -49,7 +49,7 @@ impl ProtocolPolicy for ChainPolicy {
         SimDuration(self.timeout.0.saturating_mul(2))
     }
 
-    fn level_error(&self, _level: ConsistencyLevel, _operation: Option<OperationKind>) -> Option<ErrorText> {
+    fn level_error(&self, _level: ConsistencyLevel, _used: LevelUsage) -> Option<ErrorText> {
         let help = "remove it: every write passes all replicas, and the tail answers every read";
         Some(("in a chain there are no levels", help))
     }

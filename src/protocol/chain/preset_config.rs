@@ -2,10 +2,10 @@
 
 pub use crate::action::ChainPolicy;
 use crate::{
-    action::Protocol,
+    action::{ErrorText, Protocol},
     scenario::{
         path::PathRef,
-        resolve::{ErrorText, PresetResolver, ProtocolConfig},
+        resolve::{PresetResolver, ProtocolConfig},
     },
 };
 

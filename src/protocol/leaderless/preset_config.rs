@@ -4,9 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     action::{
-        ClusterSettings, ConsistencyLevel, CoordinatorRule, FailureDetectorRules, HintHolder, HintRules,
-        LateRequests, LeaderlessPolicy, Protocol, Quorum, ReadRepair, ReadTargets, SpeculationDelay,
-        TombstoneRules, WritePropagation,
+        ClusterSettings, ConsistencyLevel, CoordinatorRule, ErrorText, FailureDetectorRules, HintHolder,
+        HintRules, LateRequests, LeaderlessPolicy, LevelUsage, Protocol, Quorum, ReadRepair, ReadTargets,
+        SpeculationDelay, TombstoneRules, WritePropagation,
     },
     base::SimDuration,
     data::ClockKind,
@@ -17,7 +17,7 @@ use crate::{
             OffKeyword, ReplicationFactorConfig, SpeculativeRetry, either::either, settings::or_off,
         },
         path::PathRef,
-        resolve::{ErrorText, LevelUsage, PresetResolver, ProtocolConfig},
+        resolve::{PresetResolver, ProtocolConfig},
     },
 };
 

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     action::{
-        ConsistencyLevel, Durability, ErrorText, LevelError, OperationKind, PromotionMethod, ProtocolPolicy,
-        SettingGroup,
+        ConsistencyLevel, Durability, ErrorText, LevelError, LevelUsage, OperationKind, PromotionMethod,
+        ProtocolPolicy, SettingGroup,
     },
     base::{NodeId, SimDuration},
     data::ConflictResolution,
@@ -262,12 +262,12 @@ impl ProtocolPolicy for PrimaryPolicy {
         }
     }
 
-    fn level_error(&self, level: ConsistencyLevel, operation: Option<OperationKind>) -> Option<ErrorText> {
+    fn level_error(&self, level: ConsistencyLevel, used: LevelUsage) -> Option<ErrorText> {
         let is_read_concern = matches!(level, ConsistencyLevel::One | ConsistencyLevel::Majority);
         let help =
             "write `majority` to read only what a majority has, or `one`; `reads_from` says who answers";
         let problem = ("under a primary a read asks one replica", help);
-        (operation == Some(OperationKind::Read) && !is_read_concern).then_some(problem)
+        (used == LevelUsage::Read && !is_read_concern).then_some(problem)
     }
 
     fn promotion_error(&self, how: PromotionMethod) -> Option<ErrorText> {

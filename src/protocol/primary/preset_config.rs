@@ -6,8 +6,8 @@ use serde::Deserialize;
 
 use crate::{
     action::{
-        self, ClusterSettings, ConsistencyLevel, DisconnectedReads, Durability, FailoverMode, MonitorRules,
-        NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern, ReadPreference,
+        self, ClusterSettings, ConsistencyLevel, DisconnectedReads, Durability, ErrorText, FailoverMode,
+        MonitorRules, NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern, ReadPreference,
     },
     base::{NodeId, SimDuration},
     scenario::{
@@ -15,7 +15,7 @@ use crate::{
         file::{ByteSize, DurabilityConfig, ElectionConfig, OffKeyword, either::either},
         path::PathRef,
         problem::quoted,
-        resolve::{ErrorText, PresetResolver, ProtocolConfig},
+        resolve::{PresetResolver, ProtocolConfig},
     },
 };
 

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    action::{ConsistencyLevel, ErrorText, OperationKind, PromotionMethod, ProtocolPolicy, SettingGroup},
+    action::{ConsistencyLevel, ErrorText, LevelUsage, PromotionMethod, ProtocolPolicy, SettingGroup},
     base::{NodeId, SimDuration},
     net::LatencyDistribution,
     protocol::primary::policy::{ReadPreference, ReplicaSet},
@@ -311,7 +311,7 @@ impl ProtocolPolicy for SqlPolicy {
         }
     }
 
-    fn level_error(&self, _level: ConsistencyLevel, _operation: Option<OperationKind>) -> Option<ErrorText> {
+    fn level_error(&self, _level: ConsistencyLevel, _used: LevelUsage) -> Option<ErrorText> {
         let help = if self.is_postgres() {
             "remove it: `synchronous_commit` says what a write waits for, `reads_from` who answers a read"
         } else {

@@ -9,14 +9,14 @@ use super::policy::{
     SemiSyncMode, SqlDialect, SqlPolicy, SynchronousCommit,
 };
 use crate::{
-    action::{ClusterSettings, Protocol, ReadPreference, ReplicaSet},
+    action::{ClusterSettings, ErrorText, Protocol, ReadPreference, ReplicaSet},
     base::{NodeId, Probability, SimDuration},
     net::LatencyDistribution,
     scenario::{
         PresetChange,
         file::{ByteSize, LatencyConfig},
         path::{BorrowedPath, PathRef},
-        resolve::{ErrorText, PresetResolver, ProtocolConfig},
+        resolve::{PresetResolver, ProtocolConfig},
         systems::find_profile,
     },
 };

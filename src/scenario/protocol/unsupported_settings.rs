@@ -2,26 +2,21 @@
 
 use crate::{
     action::{
-        CausalContext, Command, ConsistencyLevel, OperationKind, PromotionMethod, Protocol, ProtocolOption,
+        CausalContext, Command, ConsistencyLevel, LevelUsage, PromotionMethod, Protocol, ProtocolOption,
         SettingChange, WritePrecondition,
     },
     scenario::{
         changed_commands::step_key,
         file::{PromoteStep, PromotionConfig},
         path::PathRef,
-        resolve::{LevelUsage, PresetResolver},
+        resolve::PresetResolver,
     },
 };
 
 impl PresetResolver<'_> {
     /// Reports a level where the protocol alone decides which replicas answer.
     pub(crate) fn rejects_level(&mut self, level: ConsistencyLevel, used: LevelUsage, at: PathRef) -> bool {
-        let operation = match used {
-            LevelUsage::Read => Some(OperationKind::Read),
-            LevelUsage::Write => Some(OperationKind::Write),
-            LevelUsage::Both => None,
-        };
-        let Some((message, help)) = self.settings.protocol.level_error(level, operation) else {
+        let Some((message, help)) = self.settings.protocol.level_error(level, used) else {
             return false;
         };
         self.add_error(at, message, help);

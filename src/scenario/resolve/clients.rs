@@ -1,7 +1,7 @@
 //! `clients` and `workload`.
 
 use crate::{
-    action::{ClientPolicy, ConsistencyLevel, RoutingPolicy, SessionGuarantee, SessionMechanism},
+    action::{ClientPolicy, ConsistencyLevel, LevelUsage, RoutingPolicy, SessionGuarantee, SessionMechanism},
     base::{ClientId, NodeId, Probability, SimDuration, SimTime},
     scenario::{
         ClientSpec, WorkloadSpec,
@@ -14,7 +14,7 @@ use crate::{
     },
 };
 
-use super::{LevelUsage, PresetResolver};
+use super::PresetResolver;
 
 /// The mean time between two operations of a workload: 10 a second.
 const DEFAULT_INTERVAL: SimDuration = SimDuration::millis(100);

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use crate::{
-    action::{CausalContext, ClientOperation, Command, KeyOperation, MessageFault, WritePrecondition},
+    action::{
+        CausalContext, ClientOperation, Command, KeyOperation, LevelUsage, MessageFault, WritePrecondition,
+    },
     base::{ClientId, KeyId, MessageId, NodeId, SimDuration},
     data::{CrdtUpdate, Timestamp, Value, VersionVector},
     net::PartitionShape,
@@ -19,7 +21,7 @@ use crate::{
     },
 };
 
-use super::{LevelUsage, PresetResolver, script::ScriptState};
+use super::{PresetResolver, script::ScriptState};
 
 /// The fields that all operations share: client, replica, key, level.
 pub(super) type OperationFields<'a> =

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::{
-    action::{ClusterSettings, WritePropagation},
+    action::{ClusterSettings, ErrorText, WritePropagation},
     base::{ClientId, KeyId, NodeId, SimDuration},
     data::Value,
     scenario::{
@@ -41,8 +41,6 @@ pub(crate) struct PresetResolver<'a> {
     pub(crate) versions: Option<VersionVectorConfig>,
 }
 
-pub(crate) use crate::action::ErrorText;
-
 /// The items of a list, each with its index.
 pub(super) type NumberedItems<'a, T> = std::iter::Enumerate<std::slice::Iter<'a, T>>;
 
@@ -57,15 +55,6 @@ pub(crate) trait ProtocolConfig {
     fn changes(_now: &ClusterSettings, _replicas: usize, _inside: &str) -> Option<Vec<PresetChange>> {
         None
     }
-}
-
-/// The operations that a level applies to.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum LevelUsage {
-    Write,
-    Read,
-    /// The level of a client.
-    Both,
 }
 
 /// Names in the order in which they were given, each once.

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::{
     action::{
         AntiEntropy, ClientChange, Command, ConsistencyLevel, Durability, FailoverMode, HintRules,
-        PrimaryPolicy, ReplicaWait, ReplicationFactor, SettingChange,
+        LevelUsage, PrimaryPolicy, ReplicaWait, ReplicationFactor, SettingChange,
     },
     base::{NodeId, Probability, SimDuration},
     net::{LinkChange, LinkSelector},
@@ -22,7 +22,7 @@ use crate::{
     },
 };
 
-use super::{LevelUsage, PresetResolver, clients::sorted_guarantees, network::delivery_order};
+use super::{PresetResolver, clients::sorted_guarantees, network::delivery_order};
 
 /// N where the preset states none.
 const DEFAULT_COPIES: usize = 3;

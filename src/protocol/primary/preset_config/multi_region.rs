@@ -7,8 +7,8 @@ use serde::Deserialize;
 
 use crate::{
     action::{
-        ClusterSettings, ConsistencyLevel, FailoverMode, PrimaryPolicy, Protocol, ReadConsistency,
-        RegionPolicy, ReplicaSet, SingleWriteRegion, StalenessBound,
+        ClusterSettings, ConsistencyLevel, ErrorText, FailoverMode, LevelUsage, PrimaryPolicy, Protocol,
+        ReadConsistency, RegionPolicy, ReplicaSet, SingleWriteRegion, StalenessBound,
     },
     base::{NodeId, SimDuration},
     data::ValueKind,
@@ -17,7 +17,7 @@ use crate::{
         file::ElectionConfig,
         path::{BorrowedPath, PathRef},
         problem::quoted,
-        resolve::{ErrorText, LevelUsage, PresetResolver, ProtocolConfig},
+        resolve::{PresetResolver, ProtocolConfig},
     },
 };
 
