@@ -11,7 +11,7 @@ use super::{
 };
 use crate::scenario::{
     problem::{nearest, quoted},
-    systems::{DefaultSource, PROFILES, SystemProfile, all_settings, find_profile},
+    systems::{PROFILES, SystemProfile, all_settings, find_profile},
 };
 
 /// Shown if a system has no such setting.
@@ -59,10 +59,8 @@ fn terminal_width() -> usize {
 /// A profile's value of a setting, marked if no document states it.
 fn cell(profile: &SystemProfile, path: &str) -> String {
     let Some(setting) = profile.setting(path) else { return NO_SETTING.to_owned() };
-    match setting.source {
-        DefaultSource::Documented(_) => setting.value.to_owned(),
-        DefaultSource::Ours(_) => format!("{}{UNDOCUMENTED}", setting.value),
-    }
+    let mark = if setting.our_reason().is_some() { UNDOCUMENTED } else { "" };
+    format!("{}{mark}", setting.value)
 }
 
 fn side_by_side(profiles: &[&SystemProfile]) -> String {
@@ -85,7 +83,7 @@ fn one_by_one(profiles: &[&SystemProfile]) -> String {
 
 fn with_sources(profile: &SystemProfile) -> String {
     let rows = profile.settings().map(|setting| {
-        vec![setting.short_path().to_owned(), setting.value.to_owned(), setting.source.to_string()]
+        vec![setting.short_path().to_owned(), setting.value.to_owned(), setting.source.to_owned()]
     });
     let presets = match &profile.presets[..] {
         [] => String::new(),
@@ -111,8 +109,8 @@ fn indented(text: &str) -> String {
 
 fn to_json(profile: &SystemProfile) -> Value {
     let defaults = profile.settings().map(|setting| {
-        let documented = matches!(setting.source, DefaultSource::Documented(_));
-        let source = setting.source.explanation();
+        let documented = setting.our_reason().is_none();
+        let source = setting.our_reason().unwrap_or(setting.source);
         json!({"setting": setting.path, "value": setting.value, "documented": documented, "source": source})
     });
     json!({

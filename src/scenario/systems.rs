@@ -7,7 +7,7 @@
 //! `system: cassandra` in a preset lays the preset over the profile, `laggard systems` prints it, and `docs/systems.md`
 //! is made from it. `own_settings` names our cures in the words of the system.
 
-use std::{collections::BTreeMap, fmt, sync::LazyLock};
+use std::{collections::BTreeMap, sync::LazyLock};
 
 use serde::{Deserialize, Serialize};
 
@@ -89,42 +89,16 @@ pub struct DefaultSetting {
     pub path: String,
     /// As a preset writes it.
     pub value: &'static str,
-    pub source: DefaultSource,
-}
-
-/// The reason for a default.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum DefaultSource {
-    /// The document that states it.
-    Documented(&'static str),
-    /// Why we chose it, where the system documents nothing or its users must choose.
-    Ours(&'static str),
-}
-
-/// Begins the source of a default that no document states.
-const CHOSEN_HERE: &str = "chosen here: ";
-
-impl DefaultSource {
-    fn parse(comment: &'static str) -> Self {
-        comment.strip_prefix(CHOSEN_HERE).map_or(Self::Documented(comment), Self::Ours)
-    }
-
-    /// The document, or our reason.
-    pub const fn explanation(self) -> &'static str {
-        match self {
-            Self::Documented(text) | Self::Ours(text) => text,
-        }
-    }
-}
-
-impl fmt::Display for DefaultSource {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let prefix = if matches!(self, Self::Ours(_)) { CHOSEN_HERE } else { "" };
-        write!(f, "{prefix}{}", self.explanation())
-    }
+    /// The document that states it; or `chosen here:` and why, where the system documents nothing or its users must choose.
+    pub source: &'static str,
 }
 
 impl DefaultSetting {
+    /// Why we chose this default; `None` if a document states it.
+    pub fn our_reason(&self) -> Option<&'static str> {
+        self.source.strip_prefix("chosen here: ")
+    }
+
     /// The path without the sections that most settings share: `leaderless.n`.
     pub fn short_path(&self) -> &str {
         let path = self.path.strip_prefix("cluster.").unwrap_or(&self.path);
@@ -187,7 +161,6 @@ fn parse_settings(text: &'static str) -> Vec<DefaultSetting> {
         path.truncate(key.chars().take_while(|c| *c == ' ').count() / 2);
         path.push(key.trim_start());
         if let Some((value, source)) = rest.split_once(" # ") {
-            let source = DefaultSource::parse(source);
             settings.push(DefaultSetting { path: path.join("."), value: value.trim(), source });
         }
     }

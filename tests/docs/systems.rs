@@ -6,7 +6,7 @@ use laggard::{
     action::ConsistencyLevel,
     scenario::{
         Scenario, builtin_text,
-        systems::{DefaultSource, PROFILES, SystemProfile, all_settings},
+        systems::{PROFILES, SystemProfile, all_settings},
     },
 };
 
@@ -15,9 +15,9 @@ use super::{check_part, root};
 fn cell(profile: &SystemProfile, path: &str) -> String {
     profile.setting(path).map_or_else(
         || "-".to_owned(),
-        |setting| match setting.source {
-            DefaultSource::Documented(_) => format!("`{}`", setting.value),
-            DefaultSource::Ours(_) => format!("`{}`*", setting.value),
+        |setting| match setting.our_reason() {
+            None => format!("`{}`", setting.value),
+            Some(_) => format!("`{}`*", setting.value),
         },
     )
 }

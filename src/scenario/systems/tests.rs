@@ -158,9 +158,10 @@ fn every_value_of_a_profile_has_a_path_and_a_source() {
     for profile in PROFILES.iter() {
         let tree = DocumentTree::new(profile.name, profile.text.as_bytes()).unwrap();
         let paths: Vec<String> = tree.paths().iter().map(ToString::to_string).collect();
-        for DefaultSetting { path, value, source } in &profile.settings {
+        for setting @ DefaultSetting { path, value, source } in &profile.settings {
+            let explanation = setting.our_reason().unwrap_or(source);
             assert!(paths.contains(path), "{}: there is no {path}", profile.name);
-            assert!(!value.is_empty() && !source.explanation().is_empty(), "{}: {path}", profile.name);
+            assert!(!value.is_empty() && !explanation.is_empty(), "{}: {path}", profile.name);
         }
         for path in paths.iter().filter(|path| path.starts_with("cluster")) {
             let is_section = paths.iter().any(|inner| inner.starts_with(&format!("{path}.")));
