@@ -21,7 +21,7 @@ use super::unmodelled_settings::unmodelled_help;
 
 /// Reports every value of the document that does not fit `schema`.
 pub(super) fn check(schema: &Json, report: &mut ErrorCollector<'_>) {
-    let document = report.document().root();
+    let document = report.document.root;
     let mut validator = SchemaValidator { root: schema, report, cache: BTreeMap::new() };
     validator.check_value(document, schema, &BorrowedPath::Root);
 }
@@ -39,7 +39,7 @@ impl<'a> SchemaValidator<'a, '_> {
             return;
         }
         let forms = self.alternatives_of(schema);
-        let document = self.report.document();
+        let document = self.report.document;
         let form_of = |kind| forms.iter().find(|form| form.has_type(kind));
         let mut unit_error = None;
         match document.content(value) {
@@ -142,7 +142,7 @@ impl<'a> SchemaValidator<'a, '_> {
             return;
         }
         let corrections =
-            for_unknown_key((key, &path.path()), (form.schema, self.root), self.report.document());
+            for_unknown_key((key, &path.path()), (form.schema, self.root), self.report.document);
         self.report.add_at_key(path, format!("unknown setting {}", quoted(key))).offer(corrections);
     }
 
@@ -203,7 +203,7 @@ impl<'a> SchemaValidator<'a, '_> {
     }
 
     fn add_conflict(&mut self, first: &str, second: &str, why: &str, path: PathRef) {
-        let locations = self.report.document();
+        let locations = self.report.document;
         let mut both = [first, second].map(|name| (locations.key_range(&path.key(name).path()), name));
         both.sort_by_key(|(place, _)| place.start);
         let [(other, first), (_, second)] = both;
@@ -216,7 +216,7 @@ impl<'a> SchemaValidator<'a, '_> {
     fn check_list(&mut self, items: &[LocatedValue], schema: &'a Json, path: PathRef) {
         if let Some(item_schema) = schema.get("items") {
             if self.is_flat(items, item_schema) {
-                let locations = self.report.document();
+                let locations = self.report.document;
                 let alone = |item: &LocatedValue| format!("[{}]", locations.source_text_of(*item));
                 let sides = items.iter().map(alone).collect::<Vec<_>>().join(", ");
                 let help = format!("each side is a list of its own: `[{sides}]`");
@@ -239,7 +239,7 @@ impl<'a> SchemaValidator<'a, '_> {
     /// Whether these are names where lists of names should be.
     fn is_flat(&mut self, items: &[LocatedValue], item_schema: &'a Json) -> bool {
         let is_name =
-            |item: &LocatedValue| matches!(self.report.document().content(*item), NodeContent::Scalar(_));
+            |item: &LocatedValue| matches!(self.report.document.content(*item), NodeContent::Scalar(_));
         let flat = !items.is_empty() && items.iter().all(is_name);
         flat && self.alternatives_of(item_schema).iter().all(|form| form.has_type("array"))
     }
@@ -287,7 +287,7 @@ impl<'a> SchemaValidator<'a, '_> {
     ) -> Option<&'static str> {
         let takes = |kind| forms.iter().any(|form| form.has_type(kind));
         let is_comment = || {
-            let locations = self.report.document();
+            let locations = self.report.document;
             let behind =
                 locations.source().text.get(locations.key_range(&path.path()).end..).unwrap_or_default();
             behind.trim_start_matches([':', ' ']).starts_with('#')
@@ -312,7 +312,7 @@ impl<'a> SchemaValidator<'a, '_> {
     }
 
     fn describe_found(&self, content: &NodeContent, path: PathRef) -> String {
-        let written = || quoted(self.report.document().source_text(&path.path()).unwrap_or_default());
+        let written = || quoted(self.report.document.source_text(&path.path()).unwrap_or_default());
         match content {
             NodeContent::Map(_) => "a map".to_owned(),
             NodeContent::List(_) => "a list".to_owned(),

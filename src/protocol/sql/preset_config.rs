@@ -190,7 +190,7 @@ impl SqlPolicy {
 
 impl PresetResolver<'_> {
     fn use_sql(&mut self, policy: SqlPolicy, timeout: Option<SimDuration>, at: PathRef) -> ErrorText {
-        let system = self.report.document().scalar_text(&BorrowedPath::Root.key("system").path());
+        let system = self.report.document.scalar_text(&BorrowedPath::Root.key("system").path());
         let other = if policy.is_postgres() { "mariadb" } else { "postgres" };
         if system.as_deref().and_then(find_profile).is_some_and(|profile| profile.name == other) {
             let message = format!("the system is {other}, but these are the settings of another");

@@ -321,7 +321,7 @@ proptest! {
         print(&tree, 0, Style::Block, if windows { "\r\n" } else { "\n" }, &mut yaml);
         let locations = DocumentTree::new("test.yaml", yaml.as_bytes()).unwrap();
         let value: Value = serde_yaml::from_str(&yaml).unwrap();
-        prop_assert!(same(&locations, locations.root(), &value), "{yaml}\n{value:?}\n{locations:?}");
+        prop_assert!(same(&locations, locations.root, &value), "{yaml}\n{value:?}\n{locations:?}");
     }
 
     #[test]

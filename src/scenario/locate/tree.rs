@@ -21,7 +21,8 @@ pub const MAX_VALUES: usize = 100_000;
 pub struct DocumentTree {
     pub(super) source: SourceFile,
     pub(super) nodes: Vec<DocumentNode>,
-    pub(super) root: LocatedValue,
+    /// The document itself.
+    pub(in crate::scenario) root: LocatedValue,
     /// Where each line begins, in bytes.
     pub(super) lines: Vec<usize>,
     /// Paths that this text brings in without writing them, and the range of the value that does.
@@ -176,11 +177,6 @@ impl DocumentTree {
         let text = self.source.text.get(start..end).unwrap_or_default();
         let anchored = text.strip_prefix('&').and_then(|text| text.split_once(char::is_whitespace));
         anchored.map_or(text, |(_, text)| text.trim_start())
-    }
-
-    /// The document itself.
-    pub(in crate::scenario) const fn root(&self) -> LocatedValue {
-        self.root
     }
 
     /// The content of a value; for an alias that of the anchored value.

@@ -9,7 +9,7 @@ type LocateFn = fn(&DocumentTree, &DocumentPath) -> SourceRange;
 /// Collects the problems of a file, so that one reading reports all of them.
 #[derive(Debug)]
 pub struct ErrorCollector<'a> {
-    document: &'a DocumentTree,
+    pub(crate) document: &'a DocumentTree,
     pub(in crate::scenario) problems: Vec<DocumentError>,
 }
 
@@ -40,10 +40,6 @@ impl<'a> ErrorCollector<'a> {
         let (index, range) = (self.problems.len(), locate(self.document, &path));
         self.problems.push(DocumentError::new(path, message).at(range));
         &mut self.problems[index]
-    }
-
-    pub const fn document(&self) -> &'a DocumentTree {
-        self.document
     }
 
     /// True after [`MAX_PROBLEMS`]. A check that may find a problem in every value asks this first: each place costs a

@@ -70,7 +70,7 @@ fn resolve(preset: &Preset, locations: &DocumentTree) -> Result<Scenario, Docume
 
 impl PresetResolver<'_> {
     fn caveat(&self) -> Option<&'static str> {
-        let system = self.report.document().scalar_text(&BorrowedPath::Root.key("system").path())?;
+        let system = self.report.document.scalar_text(&BorrowedPath::Root.key("system").path())?;
         (system == "mysql").then_some("MySQL was not measured: the rules and figures are MariaDB's.")
     }
 
@@ -107,7 +107,7 @@ impl PresetResolver<'_> {
         let expect = self.expectations(preset, &top.key("expect"));
         Scenario {
             title: preset.title.clone(),
-            text: self.report.document().source().text.as_str().into(),
+            text: self.report.document.source().text.as_str().into(),
             about,
             system: preset.system,
             caveat: self.caveat(),
@@ -142,7 +142,7 @@ impl PresetResolver<'_> {
 
     /// The line of a value and its text as written, its first line.
     pub(super) fn source_line(&self, path: &DocumentPath) -> (usize, String) {
-        let locations = self.report.document();
+        let locations = self.report.document;
         let mut lines = locations.source_text(path).unwrap_or_default().lines();
         let mut text = lines.next().unwrap_or_default().trim_end().to_owned();
         if lines.next().is_some() {
@@ -160,7 +160,7 @@ impl PresetResolver<'_> {
             self.declare_key(key, &top.key("keys").index(index));
         }
         let data = top.key("data");
-        for key in self.report.document().keys_in_order(&data.path()) {
+        for key in self.report.document.keys_in_order(&data.path()) {
             self.declare_key(key, &data.key(key));
         }
         let script = top.key("script");

@@ -206,7 +206,7 @@ impl PresetResolver<'_> {
         help: &str,
         (other, reason): (&DocumentPath, &str),
     ) {
-        let other = self.report.document().value_range(other);
+        let other = self.report.document.value_range(other);
         let problem = self.report.add_at_value(at, message);
         problem.help = Some(help.to_owned());
         problem.related = Some((other, reason.to_owned()));
@@ -243,7 +243,7 @@ impl PresetResolver<'_> {
 
     /// The duration as written in the file; a default as a preset would write it.
     fn duration_text(&self, span: SimDuration, at: PathRef) -> String {
-        self.report.document().scalar_text(&at.path()).unwrap_or_else(|| write_duration(span.0))
+        self.report.document.scalar_text(&at.path()).unwrap_or_else(|| write_duration(span.0))
     }
 
     pub(crate) fn nonzero_span(&mut self, span: SimDuration, what: &str, at: PathRef) -> SimDuration {
@@ -282,7 +282,7 @@ impl PresetResolver<'_> {
     /// Nanoseconds; negative: behind.
     pub(super) fn offset(&mut self, offset: SignedDuration, at: PathRef) -> i64 {
         if offset.0.unsigned_abs() > MAX_SPAN.0 {
-            let written = self.report.document().scalar_text(&at.path()).unwrap_or_default();
+            let written = self.report.document.scalar_text(&at.path()).unwrap_or_default();
             self.add_error(at, format!("`{written}` is too far"), "3650d either way is the furthest");
             return 0;
         }

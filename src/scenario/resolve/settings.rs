@@ -153,7 +153,7 @@ impl PresetResolver<'_> {
             Some(ReplicationFactorConfig::InAll(n)) => {
                 let n = usize::try_from(*n).unwrap_or(usize::MAX);
                 // The default of a system asks for no more copies than there are replicas.
-                if self.report.document().is_implied(&at.path()) { n.min(replicas) } else { n }
+                if self.report.document.is_implied(&at.path()) { n.min(replicas) } else { n }
             }
             Some(ReplicationFactorConfig::PerZone(zones)) => {
                 return self.zone_replication_factor(zones, at);
