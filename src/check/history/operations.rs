@@ -1,5 +1,7 @@
 //! Operations and their outcomes.
 
+use std::fmt;
+
 use super::term::HistoryValue;
 
 /// The type of the objects in a history. It decides what an operation may return.
@@ -59,17 +61,18 @@ pub struct RecordedOperation {
     pub lines: SourceLines,
 }
 
-/// An operation on one object, with its arguments or its result.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ObjectAction {
-    Read(HistoryValue),
-    Write(HistoryValue),
+/// An operation on one object, with its arguments or its result. A search has numbers in place of the values.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ObjectAction<V = HistoryValue> {
+    Read(V),
+    Write(V),
     /// Replaces the first value by the second.
-    Cas(HistoryValue, HistoryValue),
-    Append(String),
+    Cas(V, V),
+    /// A text put behind the one that is there.
+    Append(V),
     /// A member of a set, or an amount of a counter.
-    Add(HistoryValue),
-    Remove(HistoryValue),
+    Add(V),
+    Remove(V),
 }
 
 /// One operation that may have taken effect.
@@ -163,6 +166,56 @@ impl From<HistoryValue> for InitialState {
     }
 }
 
+impl<V> ObjectAction<V> {
+    /// The same action with other values.
+    pub(crate) fn map<'a, W>(&'a self, mut convert: impl FnMut(&'a V) -> W) -> ObjectAction<W> {
+        match self {
+            Self::Read(value) => ObjectAction::Read(convert(value)),
+            Self::Write(value) => ObjectAction::Write(convert(value)),
+            Self::Cas(from, to) => ObjectAction::Cas(convert(from), convert(to)),
+            Self::Append(tail) => ObjectAction::Append(convert(tail)),
+            Self::Add(value) => ObjectAction::Add(convert(value)),
+            Self::Remove(value) => ObjectAction::Remove(convert(value)),
+        }
+    }
+
+    pub(crate) fn as_ref(&self) -> ObjectAction<&V> {
+        self.map(|value| value)
+    }
+
+    pub fn is_read(&self) -> bool {
+        matches!(self, Self::Read(_))
+    }
+
+    /// The value that a register had when this action took effect.
+    pub(crate) fn observed_value(self) -> Option<V> {
+        match self {
+            Self::Read(value) | Self::Cas(value, _) => Some(value),
+            _ => None,
+        }
+    }
+
+    /// The value that the action leaves in a register.
+    pub(crate) fn written_value(self) -> Option<V> {
+        match self {
+            Self::Write(value) | Self::Cas(_, value) => Some(value),
+            _ => None,
+        }
+    }
+}
+
+/// The value that the action read or wrote. A compare-and-set has the expected and the new one: `1 2`.
+impl fmt::Display for ObjectAction {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        use ObjectAction::{Add, Append, Cas, Read, Remove, Write};
+        match self {
+            Append(HistoryValue::Text(text)) => write!(f, "{text:?}"),
+            Read(value) | Write(value) | Append(value) | Add(value) | Remove(value) => write!(f, "{value}"),
+            Cas(from, to) => write!(f, "{from} {to}"),
+        }
+    }
+}
+
 impl Operation {
     /// The operation in the words of the history: `write 3`, `get "tea"`, `cas 1 2`.
     pub fn to_text(&self) -> String {
@@ -184,14 +237,6 @@ impl Operation {
 
     fn text_with_verb(&self, verb: &str) -> String {
         let unknown = if self.returned.is_none() { " (outcome unknown)" } else { "" };
-        let what = match &self.action {
-            ObjectAction::Read(value)
-            | ObjectAction::Write(value)
-            | ObjectAction::Add(value)
-            | ObjectAction::Remove(value) => value.to_string(),
-            ObjectAction::Cas(from, to) => format!("{from} {to}"),
-            ObjectAction::Append(text) => format!("{text:?}"),
-        };
-        format!("{verb} {what}{unknown}")
+        format!("{verb} {}{unknown}", self.action)
     }
 }

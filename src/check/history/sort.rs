@@ -166,7 +166,7 @@ fn action(model: ObjectModel, operation: &RecordedOperation) -> ModelResult<Opti
         (_, "read") | (Kv, "get") if operation.outcome != HistoryOutcome::Ok => return Ok(None),
         (_, "read") | (Kv, "get") => ObjectAction::Read(parse_read_result(model, operation)?),
         (Register | CasRegister, "write") => ObjectAction::Write(value()),
-        (Kv, "put" | "write") => ObjectAction::Write(HistoryValue::Text(string(operation, &value())?)),
+        (Kv, "put" | "write") => ObjectAction::Write(string(operation, &value())?),
         (Kv, "append") => ObjectAction::Append(string(operation, &value())?),
         (CasRegister, "cas") => match value() {
             HistoryValue::List(mut pair) if pair.len() == 2 => {
@@ -202,7 +202,7 @@ fn action(model: ObjectModel, operation: &RecordedOperation) -> ModelResult<Opti
 fn parse_read_result(model: ObjectModel, operation: &RecordedOperation) -> ModelResult<HistoryValue> {
     match (model, operation.result.clone()) {
         (Register | CasRegister, result) => Ok(result),
-        (Kv, result) => Ok(HistoryValue::Text(string(operation, &result)?)),
+        (Kv, result) => string(operation, &result),
         (Counter, Nil) => Ok(HistoryValue::Integer(0)),
         (Counter, sum @ HistoryValue::Integer(_)) => Ok(sum),
         (Counter, other) => {
@@ -219,11 +219,11 @@ fn parse_read_result(model: ObjectModel, operation: &RecordedOperation) -> Model
 }
 
 /// A value of the key-value model: text, a number as its digits, nothing as the empty text.
-fn string(operation: &RecordedOperation, value: &HistoryValue) -> ModelResult<String> {
+fn string(operation: &RecordedOperation, value: &HistoryValue) -> ModelResult<HistoryValue> {
     match value {
-        Nil => Ok(String::new()),
-        HistoryValue::Text(text) | HistoryValue::Number(text) => Ok(text.clone()),
-        HistoryValue::Integer(number) => Ok(number.to_string()),
+        Nil => Ok(HistoryValue::text("")),
+        HistoryValue::Text(text) | HistoryValue::Number(text) => Ok(HistoryValue::text(text)),
+        HistoryValue::Integer(number) => Ok(HistoryValue::Text(number.to_string())),
         other => {
             let message = format!("the values of the kv model are strings, and this is {}", other.short());
             Err(unsupported(operation, message, "a string stands in quotes".to_owned()))

@@ -7,16 +7,7 @@ use crate::check::history::{
 };
 
 /// What an operation did, with numbers for values: equal numbers mean equal values.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum EncodedAction {
-    Read(u32),
-    Write(u32),
-    Cas(u32, u32),
-    /// A text put behind the one that is there.
-    Append(u32),
-    Add(u32),
-    Remove(u32),
-}
+pub(super) type EncodedAction = ObjectAction<u32>;
 
 /// An operation in a closed interval. `returned` is `None` if the outcome is unknown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -73,29 +64,9 @@ pub(super) struct EncodedHistory {
 }
 
 impl EncodedAction {
-    pub(super) fn is_read(self) -> bool {
-        matches!(self, Self::Read(_))
-    }
-
-    /// The value that a register had when this action took effect.
-    pub(super) fn observed_value(self) -> Option<u32> {
-        match self {
-            Self::Read(value) | Self::Cas(value, _) => Some(value),
-            _ => None,
-        }
-    }
-
     /// The amount that the action adds to a counter with these `numbers`.
     pub(super) fn amount(self, numbers: &[i64]) -> Option<i64> {
         if let Self::Add(amount) = self { Some(numbers[amount as usize]) } else { None }
-    }
-
-    /// The value that the action leaves in a register.
-    pub(super) fn written_value(self) -> Option<u32> {
-        match self {
-            Self::Write(value) | Self::Cas(_, value) => Some(value),
-            _ => None,
-        }
     }
 }
 
@@ -133,7 +104,7 @@ impl EncodedHistory {
         } else if model == ObjectModel::Counter {
             let number = |value: &HistoryValue| if let HistoryValue::Integer(it) = value { *it } else { 0 };
             let mut numbers = Interner::new();
-            let ops = encode_all(object, |action| encode(action, |value| numbers.intern(&number(value))));
+            let ops = encode_all(object, |action| action.map(|value| numbers.intern(&number(value))));
             let kind = ObjectEncoding::Counter { numbers: numbers.all, initial: number(initial).into() };
             Self { kind, ops }
         } else if object.operations.iter().any(|it| matches!(it.action, ObjectAction::Append(_))) {
@@ -143,12 +114,12 @@ impl EncodedHistory {
                 other => texts.intern(&other.to_string()),
             };
             let initial = intern(initial);
-            let ops = encode_all(object, |action| encode(action, &mut intern));
+            let ops = encode_all(object, |action| action.map(&mut intern));
             Self { kind: ObjectEncoding::Text { texts: texts.all, initial }, ops }
         } else {
             let mut values = Interner::new();
             let kind = ObjectEncoding::Register { initial: values.intern(initial) };
-            Self { kind, ops: encode_all(object, |action| encode(action, |value| values.intern(value))) }
+            Self { kind, ops: encode_all(object, |action| action.map(|value| values.intern(value))) }
         }
     }
 
@@ -166,7 +137,7 @@ impl EncodedHistory {
         let initial = all(initial, &mut members);
         let ops = encode_all(object, |action| match action {
             ObjectAction::Read(value) => EncodedAction::Read(reads.intern(&all(value, &mut members))),
-            change => encode(change, |member| members.intern(member)),
+            change => change.map(|member| members.intern(member)),
         });
         Self { kind: ObjectEncoding::Set { reads: reads.all, initial }, ops }
     }
@@ -183,18 +154,6 @@ fn encode_all(
         returned: *returned,
     };
     object.operations.iter().map(operation).collect()
-}
-
-/// The same action with numbers for its values.
-fn encode(action: &ObjectAction, mut intern: impl FnMut(&HistoryValue) -> u32) -> EncodedAction {
-    match action {
-        ObjectAction::Read(value) => EncodedAction::Read(intern(value)),
-        ObjectAction::Write(value) => EncodedAction::Write(intern(value)),
-        ObjectAction::Cas(from, to) => EncodedAction::Cas(intern(from), intern(to)),
-        ObjectAction::Append(tail) => EncodedAction::Append(intern(&HistoryValue::text(tail))),
-        ObjectAction::Add(value) => EncodedAction::Add(intern(value)),
-        ObjectAction::Remove(value) => EncodedAction::Remove(intern(value)),
-    }
 }
 
 /// The cost limit of the search for one object.

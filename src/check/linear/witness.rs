@@ -113,7 +113,8 @@ pub(super) fn explain_violation(
     let culprit = &object.operations[culprit_index];
     let others =
         witness.iter().filter(|index| **index != culprit_index).map(|index| &object.operations[*index]);
-    let violation = observed_value(culprit).map(|saw| Violation {
+    let saw = culprit.action.as_ref().observed_value();
+    let violation = saw.map(|saw| Violation {
         object,
         initial: history.initial.known(),
         culprit,
@@ -129,9 +130,7 @@ pub(super) fn explain_violation(
         )
     });
     let failed = violation.and_then(|violation| violation.explain_by_failed(history, witness, budget.memory));
-    let cause = failed.or_else(|| {
-        initial_hint((history, object), (culprit, observed_value(culprit)?), witness, budget.memory)
-    });
+    let cause = failed.or_else(|| initial_hint((history, object), (culprit, saw?), witness, budget.memory));
     let reason = cause.map_or(reason.clone(), |cause| format!("{reason} {cause}"));
     [contradiction_text(culprit), reason]
 }
@@ -166,7 +165,9 @@ fn keep_only_witness(object: &ObjectHistory, witness: &[usize]) -> Option<Object
 fn may_explain(action: &ObjectAction, saw: &HistoryValue) -> bool {
     match (action, saw) {
         (ObjectAction::Write(value) | ObjectAction::Cas(_, value), _) => value == saw,
-        (ObjectAction::Append(piece), HistoryValue::Text(text)) => text.contains(piece.as_str()),
+        (ObjectAction::Append(HistoryValue::Text(piece)), HistoryValue::Text(text)) => {
+            text.contains(piece.as_str())
+        }
         (ObjectAction::Add(member), HistoryValue::Set(members)) => members.binary_search(member).is_ok(),
         (ObjectAction::Add(_), HistoryValue::Integer(_)) => true,
         (ObjectAction::Remove(member), HistoryValue::Set(members)) => members.binary_search(member).is_err(),
@@ -259,7 +260,8 @@ impl Violation<'_> {
 
     fn with_one(&self, other: &Operation) -> Option<String> {
         let Self { culprit, saw, initial, .. } = *self;
-        if is_before(culprit, other) && written_value(other) == Some(saw) {
+        let written = other.action.as_ref().written_value();
+        if is_before(culprit, other) && written == Some(saw) {
             let (process, action) = (&other.process, action_text(other));
             return Some(format!("{} was written only after that: process {process} {action}.", saw.short()));
         }
@@ -267,7 +269,7 @@ impl Violation<'_> {
             return None;
         }
         let past = past_action_text(other);
-        Some(if Some(saw) == initial && written_value(other).is_some() {
+        Some(if Some(saw) == initial && written.is_some() {
             format!("Before it began, {past}, and nothing set the value back to {saw}.")
         } else {
             format!("Before it began, {past}, and nothing leads from there to {}.", saw.short())
@@ -310,25 +312,9 @@ fn is_before(a: &Operation, b: &Operation) -> bool {
     a.returned.is_some_and(|returned| returned < b.invoked)
 }
 
-fn observed_value(operation: &Operation) -> Option<&HistoryValue> {
-    match &operation.action {
-        ObjectAction::Read(value) | ObjectAction::Cas(value, _) => Some(value),
-        _ => None,
-    }
-}
-
-fn written_value(operation: &Operation) -> Option<&HistoryValue> {
-    match &operation.action {
-        ObjectAction::Write(value) | ObjectAction::Cas(_, value) => Some(value),
-        _ => None,
-    }
-}
-
 fn value_after(operation: &Operation) -> Option<&HistoryValue> {
-    match &operation.action {
-        ObjectAction::Read(value) => Some(value),
-        _ => written_value(operation),
-    }
+    let action = operation.action.as_ref();
+    action.written_value().or(action.observed_value())
 }
 
 /// `read 1 on lines 3-4`.

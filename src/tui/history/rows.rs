@@ -1,13 +1,12 @@
 //! An imported history as rows of a table: the operations of all keys, sorted by invocation.
 
 use std::collections::BTreeMap;
-use std::fmt;
 
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
     check::{
-        history::{History, HistoryOutcome, HistoryValue, ObjectAction, SourceLines},
+        history::{History, HistoryOutcome, HistoryValue, SourceLines},
         linear::{HistoryVerdict, ObjectVerdict, Witness},
     },
     histories::HistoryFormat,
@@ -122,8 +121,8 @@ impl HistoryRows {
             OperationIndex::OfObject { object, at } => {
                 let object = &self.imported.history.objects[object as usize];
                 let operation = &object.operations[at as usize];
-                let operand = Some(truncated(&ActionOperand(&operation.action)));
-                let is_read = matches!(operation.action, ObjectAction::Read(_));
+                let operand = Some(truncated(&operation.action));
+                let is_read = operation.action.is_read();
                 let (argument, result) = if is_read { (None, operand) } else { (operand, None) };
                 let outcome =
                     if operation.returned.is_some() { HistoryOutcome::Ok } else { HistoryOutcome::Unknown };
@@ -195,20 +194,6 @@ impl OperationIndex {
 
 fn narrow(at: usize) -> u32 {
     u32::try_from(at).unwrap_or(u32::MAX)
-}
-
-/// The value that an action read or wrote. A compare-and-set has the expected and the new one: `1 2`.
-pub(super) struct ActionOperand<'a>(pub(super) &'a ObjectAction);
-
-impl fmt::Display for ActionOperand<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        use ObjectAction::{Add, Append, Cas, Read, Remove, Write};
-        match self.0 {
-            Read(value) | Write(value) | Add(value) | Remove(value) => write!(f, "{value}"),
-            Cas(from, to) => write!(f, "{from} {to}"),
-            Append(text) => write!(f, "{text:?}"),
-        }
-    }
 }
 
 impl OperationDetails<'_> {

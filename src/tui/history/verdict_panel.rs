@@ -29,7 +29,7 @@ use crate::{
 };
 
 use super::{
-    rows::{ActionOperand, HistoryRows, OperationDetails, OperationIndex, line_range},
+    rows::{HistoryRows, OperationDetails, OperationIndex, line_range},
     viewer::HistoryViewer,
 };
 
@@ -241,8 +241,7 @@ impl HistoryRows {
         let begun = object.operations.partition_point(|operation| operation.invoked <= end);
         let overlapping: Vec<&Operation> = object.operations[..begun].iter().filter(overlaps).collect();
         let name = |operation: &&Operation| {
-            let what =
-                truncated(&format_args!("{} {}", operation.function, ActionOperand(&operation.action)));
+            let what = truncated(&format_args!("{} {}", operation.function, operation.action));
             let process = truncated(&operation.process);
             format!("{what} ({}, process {process})", line_range(operation.lines))
         };

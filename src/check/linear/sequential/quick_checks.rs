@@ -6,7 +6,7 @@
 use super::{CombinedHistory, ObjectOperation};
 use crate::check::{
     backtracking::{OrderSearchResult, SearchOutcome},
-    history::{History, ObjectAction, ObjectHistory, Operation},
+    history::{History, ObjectHistory, Operation},
     linear::{
         Budget, ConsistencyCheck, HistoryVerdict, ObjectVerdict, ThreadCount, Witness, judge,
         problem::{EncodedAction, EncodedHistory, ObjectEncoding},
@@ -147,7 +147,7 @@ impl CombinedHistory {
         let object = &together.objects[0];
         let last = |place: &usize| {
             let operation = &object.operations[*place];
-            (operation.returned, matches!(operation.action, ObjectAction::Read(_)), *place)
+            (operation.returned, operation.action.is_read(), *place)
         };
         let culprit = operations.iter().copied().max_by_key(last).unwrap_or(0);
         let explanation = match &*operations {

@@ -35,7 +35,7 @@ fn get(text: &str) -> ObjectAction {
 }
 
 fn append(text: &str) -> ObjectAction {
-    ObjectAction::Append(text.to_owned())
+    ObjectAction::Append(HistoryValue::text(text))
 }
 
 fn members(members: &[i64]) -> ObjectAction {
