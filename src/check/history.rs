@@ -13,5 +13,5 @@ pub use operations::{
     History, HistoryOutcome, InitialState, ObjectAction, ObjectHistory, ObjectModel, Operation,
     OutcomeCounts, RecordedOperation, SourceLines,
 };
-pub use sort::{KeyLocation, UnsupportedOperation};
+pub use sort::UnsupportedOperation;
 pub use term::{HistoryValue, shortened};

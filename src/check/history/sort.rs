@@ -8,15 +8,6 @@ use HistoryValue::Nil;
 use ObjectModel::{CasRegister, Counter, Kv, Register, Set};
 use std::mem::take;
 
-/// The location of an operation's key.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum KeyLocation {
-    /// In its own field, or nowhere.
-    OwnField,
-    /// In front of the value: Jepsen's independent tuples `[key value]`.
-    InValue,
-}
-
 /// An operation that the model does not know.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnsupportedOperation {
@@ -30,24 +21,6 @@ type ModelResult<T> = Result<T, UnsupportedOperation>;
 /// The limit for an amount of a counter, either way. Millions of them still fit into 64 bits.
 const MAX_AMOUNT: i64 = 1_000_000_000_000;
 
-impl KeyLocation {
-    /// [`Self::InValue`] if every operation without a key field is invoked with a tuple: `[key value]`, a read with
-    /// `[key nil]`, a `cas` with `[key [old new]]` or `[key old new]`. So one read that is invoked with nothing rules it
-    /// out.
-    pub fn of(recorded: &[RecordedOperation]) -> Self {
-        let is_tuple = |operation: &RecordedOperation| match (&*operation.function, &operation.argument) {
-            ("cas", HistoryValue::List(tuple)) => match &**tuple {
-                [_, HistoryValue::List(pair)] => pair.len() == 2,
-                other => other.len() == 3,
-            },
-            (_, HistoryValue::List(tuple)) => tuple.len() == 2,
-            _ => false,
-        };
-        let tuples = recorded.iter().all(|operation| operation.key.is_none() && is_tuple(operation));
-        if tuples && !recorded.is_empty() { Self::InValue } else { Self::OwnField }
-    }
-}
-
 impl History {
     /// Sorts `recorded` by object. Failed operations and reads that never returned are put aside, for they tell nothing.
     pub fn new(
@@ -55,7 +28,7 @@ impl History {
         initial: impl Into<InitialState>,
         mut recorded: Vec<RecordedOperation>,
     ) -> Result<Self, UnsupportedOperation> {
-        if KeyLocation::of(&recorded) == KeyLocation::InValue {
+        if has_keys_in_values(&recorded) {
             recorded.iter_mut().try_for_each(split_key)?;
         }
         if let Some(error) = first_error(model, &recorded) {
@@ -94,6 +67,21 @@ impl History {
         let failed = recorded.filter(|it| it.outcome == HistoryOutcome::Fail && it.key == object.key);
         failed.filter_map(|it| Some(completed(it, action(self.model, it).ok()??)))
     }
+}
+
+/// True if the keys stand in front of the values, as in Jepsen's independent tuples. Then no operation has a key field, and
+/// each is invoked with `[key value]`: a read with `[key nil]`, a `cas` with `[key [old new]]` or `[key old new]`. So one
+/// read that is invoked with nothing rules it out.
+fn has_keys_in_values(recorded: &[RecordedOperation]) -> bool {
+    let is_tuple = |operation: &RecordedOperation| match (&*operation.function, &operation.argument) {
+        ("cas", HistoryValue::List(tuple)) => match &**tuple {
+            [_, HistoryValue::List(pair)] => pair.len() == 2,
+            other => other.len() == 3,
+        },
+        (_, HistoryValue::List(tuple)) => tuple.len() == 2,
+        _ => false,
+    };
+    recorded.iter().all(|operation| operation.key.is_none() && is_tuple(operation))
 }
 
 fn first_error(model: ObjectModel, recorded: &[RecordedOperation]) -> Option<UnsupportedOperation> {
@@ -262,11 +250,11 @@ mod tests {
         let (one, seven) = (|| HistoryValue::Integer(1), || HistoryValue::Integer(7));
         let read = recorded("read", pair(one(), Nil), pair(one(), seven()));
         let write = recorded("write", pair(one(), seven()), pair(one(), seven()));
-        assert_eq!(KeyLocation::of(&[read.clone(), write.clone()]), KeyLocation::InValue);
+        assert!(has_keys_in_values(&[read.clone(), write.clone()]));
         let plain = recorded("read", Nil, pair(one(), seven()));
-        assert_eq!(KeyLocation::of(&[plain, write.clone()]), KeyLocation::OwnField);
+        assert!(!has_keys_in_values(&[plain, write.clone()]));
         let cas = recorded("cas", pair(one(), one()), Nil);
-        assert_eq!(KeyLocation::of(&[cas]), KeyLocation::OwnField);
+        assert!(!has_keys_in_values(&[cas]));
 
         let history = History::new(Register, Nil, vec![read, write]).expect("known operations");
         assert_eq!(history.objects.len(), 1);

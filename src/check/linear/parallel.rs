@@ -65,31 +65,17 @@ pub struct HistoryVerdict {
     pub memory: usize,
 }
 
-/// The progress of a judgement, readable from another thread.
-#[derive(Debug, Default)]
-pub struct Progress {
-    /// Objects with a final verdict.
-    decided: AtomicUsize,
-}
-
-impl Progress {
-    /// How many objects have a final verdict.
-    pub fn decided(&self) -> usize {
-        self.decided.load(Ordering::Relaxed)
-    }
-}
-
 /// Judges every object of `history`. The verdicts depend only on the history and the budget.
 pub fn judge(history: &History, budget: Budget, threads: ThreadCount) -> HistoryVerdict {
-    judge_with_progress(history, budget, threads, &Progress::default())
+    judge_with_progress(history, budget, threads, &AtomicUsize::new(0))
 }
 
-/// Like [`judge`]; another thread may watch the progress.
+/// Like [`judge`]; `progress` counts the objects with a final verdict, for another thread to watch.
 pub fn judge_with_progress(
     history: &History,
     budget: Budget,
     threads: ThreadCount,
-    progress: &Progress,
+    progress: &AtomicUsize,
 ) -> HistoryVerdict {
     let problems = parallel_map(&history.objects, threads, |object| {
         EncodedHistory::new(object, history.model, &history.initial)
@@ -107,7 +93,7 @@ pub fn judge_with_progress(
         memory: 0,
     };
     let mut open: Vec<usize> = (0..problems.len()).filter(|place| is_seen(&problems[*place])).collect();
-    progress.decided.store(problems.len() - open.len(), Ordering::Relaxed);
+    progress.store(problems.len() - open.len(), Ordering::Relaxed);
     let mut violations: Vec<(usize, u32)> = Vec::new();
     let mut steps = FIRST_STEPS.min(budget.steps);
     while !open.is_empty() && violations.is_empty() {
@@ -117,7 +103,7 @@ pub fn judge_with_progress(
             let round = Budget { steps: allowed(ops.len()), ..budget };
             let decided = decide((kind, ops), round, CheckMethod::Best);
             if !matches!(decided.result, LinearizationResult::Exhausted(_)) {
-                progress.decided.fetch_add(1, Ordering::Relaxed);
+                progress.fetch_add(1, Ordering::Relaxed);
             }
             decided
         });

@@ -12,6 +12,8 @@
 //! ▸✗ 8-9    2        read → ● blue   ok       BREAKS HERE
 //! ```
 
+use std::sync::atomic::Ordering;
+
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::{
@@ -63,7 +65,7 @@ impl HistoryViewer {
     fn draw_verdict(&self, paint: &mut Painter<'_>, area: Rect) {
         let Some(judged) = self.history_verdict() else {
             let keys = pluralize(self.rows.imported.history.objects.len() as u64, "key");
-            let (dots, decided) = (paint.glyphs.ellipsis, self.progress.decided());
+            let (dots, decided) = (paint.glyphs.ellipsis, self.progress.load(Ordering::Relaxed));
             let text = format!("  {dots} JUDGING: {decided} of {keys} decided so far");
             return paint.text(area, 0, text, ColourRole::Title);
         };

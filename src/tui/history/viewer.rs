@@ -2,13 +2,12 @@
 
 use std::{
     io,
-    sync::{Arc, OnceLock},
+    sync::{Arc, OnceLock, atomic::AtomicUsize},
     thread,
 };
 
 use crate::check::linear::{
-    Budget, HistoryVerdict, ObjectVerdict, OverallVerdict, Progress, ThreadCount, Witness,
-    judge_with_progress,
+    Budget, HistoryVerdict, ObjectVerdict, OverallVerdict, ThreadCount, Witness, judge_with_progress,
 };
 
 use super::rows::{HistoryRows, ImportedHistory, OperationIndex};
@@ -20,7 +19,8 @@ pub type PendingVerdicts = Arc<OnceLock<HistoryVerdict>>;
 pub struct HistoryViewer {
     pub(crate) rows: HistoryRows,
     pub(super) budget: Budget,
-    pub(super) progress: Arc<Progress>,
+    /// How many keys have a final verdict.
+    pub(super) progress: Arc<AtomicUsize>,
     verdicts: PendingVerdicts,
     /// True once the rows have the marks of the verdicts.
     is_marked: bool,
