@@ -14,4 +14,4 @@ pub use operations::{
     OutcomeCounts, RecordedOperation, SourceLines,
 };
 pub use sort::UnsupportedOperation;
-pub use term::{HistoryValue, shortened};
+pub use term::{HistoryValue, shortened, shortened_to};

@@ -151,6 +151,16 @@ impl ObjectModel {
     }
 }
 
+/// `line 3`, or `lines 3-4`.
+impl fmt::Display for SourceLines {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(&match self.returned.filter(|returned| *returned != self.invoked) {
+            Some(returned) => format!("lines {}-{returned}", self.invoked),
+            None => format!("line {}", self.invoked),
+        })
+    }
+}
+
 impl InitialState {
     pub const fn known(&self) -> Option<&HistoryValue> {
         match self {

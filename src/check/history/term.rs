@@ -68,14 +68,19 @@ impl HistoryValue {
     }
 }
 
-/// Shortens a long text in its middle: values mostly differ at an end.
+/// A text short enough for a message.
 pub fn shortened(text: &str) -> String {
-    const SIDE: usize = 30;
+    shortened_to(text, 65)
+}
+
+/// Shortens a text of more than `max` letters in its middle: values mostly differ at an end.
+pub fn shortened_to(text: &str, max: usize) -> String {
+    let side = max / 2 - 2;
     let letters: Vec<char> = text.chars().collect();
-    if letters.len() <= 2 * SIDE + 5 {
+    if letters.len() <= max {
         return text.to_owned();
     }
-    let (head, tail) = (&letters[..SIDE], &letters[letters.len() - SIDE..]);
+    let (head, tail) = (&letters[..side], &letters[letters.len() - side..]);
     format!("{} ... {}", String::from_iter(head), String::from_iter(tail))
 }
 

@@ -319,18 +319,11 @@ fn value_after(operation: &Operation) -> Option<&HistoryValue> {
 
 /// `read 1 on lines 3-4`.
 pub(super) fn action_text(operation: &Operation) -> String {
-    format!("{} {}", shortened(&operation.to_text()), lines_text(operation))
+    format!("{} on {}", shortened(&operation.to_text()), operation.lines)
 }
 
 /// `process 0 had written 1 on lines 3-4`.
 fn past_action_text(operation: &Operation) -> String {
     let (process, past) = (&operation.process, shortened(&operation.to_past_text()));
-    format!("process {process} had {past} {}", lines_text(operation))
-}
-
-/// `on lines 3-4`.
-fn lines_text(operation: &Operation) -> String {
-    let invoked = operation.lines.invoked;
-    let returned = operation.lines.returned.filter(|returned| *returned != invoked);
-    returned.map_or_else(|| format!("on line {invoked}"), |last| format!("on lines {invoked}-{last}"))
+    format!("process {process} had {past} on {}", operation.lines)
 }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::{
     check::{
-        history::{History, ObjectHistory, Operation, OutcomeCounts},
+        history::{History, ObjectHistory, OutcomeCounts, shortened_to},
         linear::{
             Budget, ConsistencyCheck, HistoryVerdict, Minimality, ObjectVerdict, OverallVerdict, Witness,
         },
@@ -42,7 +42,9 @@ impl JudgeReport<'_> {
     fn key(&self, object: &ObjectHistory) -> String {
         match (self.verdict.consistency, &object.key) {
             (ConsistencyCheck::Sequential, _) => "all keys together".to_owned(),
-            (ConsistencyCheck::Linearizable, Some(key)) => format!("key {}", shorten(&key.to_string())),
+            (ConsistencyCheck::Linearizable, Some(key)) => {
+                format!("key {}", shortened_to(&key.to_string(), MAX_VALUE_LENGTH))
+            }
             (ConsistencyCheck::Linearizable, None) => "the only key".to_owned(),
         }
     }
@@ -128,9 +130,8 @@ fn write_witness(text: &mut String, object: &ObjectHistory, witness: &Witness) {
     for index in shown {
         let operation = &object.operations[*index];
         let mark = if *index == witness.culprit { ">" } else { " " };
-        let did = shorten(&operation.to_text());
-        let _ =
-            writeln!(text, "    {mark} {:<16} process {:<4} {did}", line_range(operation), operation.process);
+        let did = shortened_to(&operation.to_text(), MAX_VALUE_LENGTH);
+        let _ = writeln!(text, "    {mark} {:<16} process {:<4} {did}", operation.lines, operation.process);
     }
     let left = witness.operations.len() - shown.len();
     if left > 0 {
@@ -138,14 +139,6 @@ fn write_witness(text: &mut String, object: &ObjectHistory, witness: &Witness) {
     }
     if witness.minimality == Minimality::Unproved {
         text.push_str("      some of these may be spared: to tell would have cost too much\n");
-    }
-}
-
-fn line_range(operation: &Operation) -> String {
-    let invoked = operation.lines.invoked;
-    match operation.lines.returned.filter(|returned| *returned != invoked) {
-        Some(returned) => format!("lines {invoked}-{returned}"),
-        None => format!("line {invoked}"),
     }
 }
 
@@ -164,14 +157,4 @@ fn witness_json(object: &ObjectHistory, witness: &Witness) -> Value {
         "operations": operations.collect::<Value>(),
         "smallest": witness.minimality == Minimality::Proved,
     })
-}
-
-fn shorten(text: &str) -> String {
-    let letters: Vec<char> = text.chars().collect();
-    if letters.len() <= MAX_VALUE_LENGTH {
-        return text.to_owned();
-    }
-    let side = MAX_VALUE_LENGTH / 2 - 2;
-    let end = |letters: &[char]| letters.iter().collect::<String>();
-    format!("{} ... {}", end(&letters[..side]), end(&letters[letters.len() - side..]))
 }
