@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::{
-    base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimTime},
+    base::{ClientId, KeyId, NodeId, RunPosition, Seed},
     classroom::{course::lesson_name, participants::AnswerState},
     lab::{
         self, EventLine, LessonPrompt, Narrator, RunLink, RunReport, Snapshot, SnapshotSeries, StepFocus,
@@ -79,27 +79,6 @@ impl AnsweredQuestion {
     }
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum RunMoment {
-    /// Right after one step, before other events of the same time.
-    At(RunPosition),
-    /// After all events up to this time.
-    By(SimTime),
-}
-
-impl RunMoment {
-    pub fn position(self) -> RunPosition {
-        match self {
-            Self::At(position) => position,
-            Self::By(time) => RunPosition::end_of_instant(time),
-        }
-    }
-
-    pub fn time(self) -> SimTime {
-        self.position().at
-    }
-}
-
 impl HandoutContent {
     pub fn of(scenario: &Arc<Scenario>, seed: Seed, reference: PresetReference) -> Self {
         let mut events = Vec::new();
@@ -145,6 +124,11 @@ impl HandoutContent {
         })
     }
 
+    /// True if a sentence or a question stands at this position.
+    pub(super) fn is_narrated(&self, at: RunPosition) -> bool {
+        self.narration().any(|line| line.at == at)
+    }
+
     /// The commands that repeat the run, each with a comment.
     pub fn commands(&self) -> Vec<(String, &'static str)> {
         let Some(preset) = self.reference.preset.as_deref().map(shell_quote) else { return Vec::new() };
@@ -162,10 +146,14 @@ impl HandoutContent {
     }
 
     /// Plays the run again and visits these moments, which are in order.
-    pub fn replay(&self, moments: &[RunMoment], mut visit: impl FnMut(RunMoment, &Snapshot, PictureRequest)) {
+    pub fn replay(
+        &self,
+        moments: &[RunPosition],
+        mut visit: impl FnMut(RunPosition, &Snapshot, PictureRequest),
+    ) {
         let (mut run, mut snapshots) = (self.report.timeline.restarted(), SnapshotSeries::default());
         for moment in moments {
-            run.replay_to(&self.report.timeline, moment.position());
+            run.replay_to(&self.report.timeline, *moment);
             let position = run.position();
             let question = self.question_at(position);
             let step = self.report.step_positions.partition_point(|done| *done < position);

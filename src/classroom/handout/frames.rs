@@ -3,9 +3,9 @@
 
 use std::iter;
 
-use crate::base::{SimDuration, SimTime};
+use crate::base::{RunPosition, SimDuration, SimTime};
 
-use super::content::{HandoutContent, RunMoment};
+use super::content::HandoutContent;
 
 /// The gap after a picture is the time since the last event, divided by this.
 const GAP_DIVISOR: u64 = 8;
@@ -13,21 +13,21 @@ const GAP_DIVISOR: u64 = 8;
 const QUIET_GAP: (SimDuration, u64) = (SimDuration::secs(4), 2);
 
 /// In order. Pictures without a sentence or question are at least `min_gap` apart.
-pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> Vec<RunMoment> {
-    let mut marks: Vec<RunMoment> = content.narration().map(|line| RunMoment::At(line.at)).collect();
-    let times: Vec<SimTime> = marks.iter().map(|mark| mark.time()).collect();
+pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> Vec<RunPosition> {
+    let mut marks: Vec<RunPosition> = content.narration().map(|line| line.at).collect();
+    let times: Vec<SimTime> = marks.iter().map(|mark| mark.at).collect();
     let events = content.events.iter().map(|event| event.at.at).chain([SimTime::ZERO]);
-    marks.extend(events.filter(|at| times.binary_search(at).is_err()).map(RunMoment::By));
-    marks.sort_by_key(|mark| mark.position().by_time());
+    marks.extend(events.filter(|at| times.binary_search(at).is_err()).map(RunPosition::end_of_instant));
+    marks.sort_by_key(|mark| mark.by_time());
     marks.dedup();
     let end = marks.last().copied();
-    let mut moments: Vec<RunMoment> = Vec::new();
+    let mut moments: Vec<RunPosition> = Vec::new();
     for mark in marks {
-        if let Some(last) = moments.last().map(|last| last.time()) {
-            moments.extend(between(last, mark.time(), min_gap).map(RunMoment::By));
+        if let Some(last) = moments.last().map(|last| last.at) {
+            moments.extend(between(last, mark.at, min_gap).map(RunPosition::end_of_instant));
         }
-        let is_near = moments.last().is_some_and(|last| mark.time() < last.time() + min_gap);
-        if matches!(mark, RunMoment::At(_)) || !is_near || Some(mark) == end {
+        let is_near = moments.last().is_some_and(|last| mark.at < last.at + min_gap);
+        if content.is_narrated(mark) || !is_near || Some(mark) == end {
             moments.push(mark);
         }
     }
@@ -44,8 +44,8 @@ fn between(from: SimTime, to: SimTime, min_gap: SimDuration) -> impl Iterator<It
 }
 
 /// The name of each moment in a URL: `6.2s`. Of several moments at the same time all but the last have a number: `6.2s/1`.
-pub(super) fn moment_names(moments: &[RunMoment]) -> Vec<String> {
-    let mut names: Vec<String> = moments.iter().map(|moment| name(moment.time())).collect();
+pub(super) fn moment_names(moments: &[RunPosition]) -> Vec<String> {
+    let mut names: Vec<String> = moments.iter().map(|moment| name(moment.at)).collect();
     for group in names.chunk_by_mut(|name, next| name == next) {
         let last = group.len() - 1;
         for (number, name) in (1..).zip(&mut group[..last]) {

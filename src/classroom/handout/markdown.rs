@@ -11,7 +11,7 @@ use crate::{
     tui::plate::{render_cluster, render_comparison},
 };
 
-use super::content::{HandoutContent, NarrationLine, PresetReference, RunMoment};
+use super::content::{HandoutContent, NarrationLine, PresetReference};
 
 /// The sheet for the class: each question with its picture and the sentences that lead to it. A story without questions has
 /// all its sentences and pictures.
@@ -120,10 +120,10 @@ fn pictures<'a>(
     content: &HandoutContent,
     lines: impl Iterator<Item = &'a NarrationLine>,
 ) -> BTreeMap<RunPosition, String> {
-    let moments: Vec<RunMoment> = lines.map(|line| RunMoment::At(line.at)).collect();
+    let moments: Vec<RunPosition> = lines.map(|line| line.at).collect();
     let mut pictures = BTreeMap::new();
     content.replay(&moments, |moment, snapshot, request| {
-        pictures.insert(moment.position(), code_block(&render_cluster(snapshot, request, plain_theme())));
+        pictures.insert(moment, code_block(&render_cluster(snapshot, request, plain_theme())));
     });
     pictures
 }

@@ -14,7 +14,7 @@ use crate::{
 };
 
 use super::{
-    content::{AnsweredQuestion, HandoutContent, NarrationLine, RunMoment},
+    content::{AnsweredQuestion, HandoutContent, NarrationLine},
     frames::{moment_names, select_moments},
 };
 
@@ -44,7 +44,7 @@ pub fn page(content: &HandoutContent) -> String {
 
 struct HandoutPage<'a> {
     content: &'a HandoutContent,
-    moments: Vec<RunMoment>,
+    moments: Vec<RunPosition>,
     /// Of each moment, for URLs.
     names: Vec<String>,
     frames: FrameSequence,
@@ -55,19 +55,19 @@ struct HandoutPage<'a> {
 }
 
 impl<'a> HandoutPage<'a> {
-    fn of(content: &'a HandoutContent, moments: Vec<RunMoment>) -> Self {
+    fn of(content: &'a HandoutContent, moments: Vec<RunPosition>) -> Self {
         let (mut frames, mut stills) = (FrameSequence::default(), BTreeMap::new());
         content.replay(&moments, |moment, snapshot, request| {
             let draw = |kind| render_cluster(snapshot, request, Theme::new(kind, ColourDepth::True));
             let frame = ThemedFrame { light: draw(ThemeKind::Light), dark: draw(ThemeKind::Dark) };
             frames.add(&frame);
-            if let RunMoment::At(position) = moment {
+            if content.is_narrated(moment) {
                 let lines = describe_cluster(snapshot);
                 let lines: Vec<&str> = lines.iter().map(|line| line.trim_end_matches('.')).collect();
                 let heard = format!("<p class=\"heard\">{}.</p>", escape_xml(&lines.join(". ")));
                 let still = frames.still(&frame, "");
                 let figure = format!("<figure class=\"still\" aria-hidden=\"true\">{still}</figure>");
-                stills.insert(position, heard + &figure);
+                stills.insert(moment, heard + &figure);
             }
         });
         let figure = |line| Some((line, comparison_figure(&content.comparison(line)?, &mut frames)));
@@ -86,7 +86,7 @@ impl<'a> HandoutPage<'a> {
         let items = self.items();
         let run = self.frames.render(&format!("The replicas at the time that is chosen below: {title}"));
         // The same times as everywhere else in the program.
-        let times: Vec<String> = self.moments.iter().map(|moment| moment.time().to_string()).collect();
+        let times: Vec<String> = self.moments.iter().map(|moment| moment.at.to_string()).collect();
         let parts = [
             ("title", escape_xml(title)),
             ("dark", self.frames.dark_style_sheet()),
@@ -106,7 +106,7 @@ impl<'a> HandoutPage<'a> {
 
     /// The first frame that shows this position.
     fn frame_index(&self, at: RunPosition) -> usize {
-        let first = self.moments.partition_point(|moment| moment.position().by_time() < at.by_time());
+        let first = self.moments.partition_point(|moment| moment.by_time() < at.by_time());
         first.min(self.moments.len().saturating_sub(1))
     }
 
