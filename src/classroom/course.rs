@@ -5,23 +5,8 @@ use std::{path::Path, sync::Arc};
 
 use crate::{
     latencies::find_preset,
-    scenario::{
-        LESSON_PREFIX, Scenario, ScriptStep,
-        terms::{GlossaryTerm, TERMS},
-    },
+    scenario::{LESSON_PREFIX, Scenario, ScriptStep, terms::TERMS},
 };
-
-/// A term that a lesson uses before another one introduces it.
-#[derive(Debug)]
-pub struct UnintroducedTerm {
-    /// Index of the lesson.
-    pub used_in: usize,
-    /// Index of the lesson.
-    pub introduced_in: usize,
-    pub term: &'static GlossaryTerm,
-    /// The sentence with the term.
-    pub sentence: String,
-}
 
 /// The name of a lesson for people: `quorum` for the preset `lesson-quorum`, `seat` for the file `class/seat.yaml`.
 pub fn lesson_name(preset: &str) -> &str {
@@ -45,17 +30,19 @@ pub fn sentences(lesson: &Scenario) -> Vec<&str> {
     script.chain(page.flatten()).collect()
 }
 
-/// The first sentence of each lesson that uses a term too early, for each term.
-pub fn unintroduced_terms(course: &[Arc<Scenario>]) -> Vec<UnintroducedTerm> {
+/// A line for each lesson and each term that it uses too early, with the first such sentence.
+pub fn unintroduced_terms(course: &[Arc<Scenario>]) -> Vec<String> {
     let mut found = Vec::new();
     for term in TERMS.iter() {
         let introduces = |lesson: &Arc<Scenario>| {
             lesson.lesson.as_ref().is_some_and(|lesson| lesson.terms.iter().any(|name| name == term.name))
         };
         let Some(introduced_in) = course.iter().position(introduces) else { continue };
-        for (used_in, lesson) in course[..introduced_in].iter().enumerate() {
+        for lesson in &course[..introduced_in] {
             if let Some(sentence) = sentences(lesson).into_iter().find(|text| term.is_in(text)) {
-                found.push(UnintroducedTerm { used_in, introduced_in, term, sentence: sentence.to_owned() });
+                let later = &course[introduced_in].title;
+                let why = format!("it speaks of \"{}\" before {later} introduces that", term.name);
+                found.push(format!("{}: {why}: {sentence}", lesson.title));
             }
         }
     }

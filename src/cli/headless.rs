@@ -137,9 +137,7 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
     }
     let course: Vec<_> = course.into_iter().map(|(_, scenario)| scenario).collect();
     for early in unintroduced_terms(&course) {
-        let [used, introduced] = [early.used_in, early.introduced_in].map(|place| &course[place].title);
-        let why = format!("it speaks of \"{}\" before {introduced} introduces that", early.term.name);
-        print(&format!("FAILS    {used}: {why}: {}\n", early.sentence));
+        print(&format!("FAILS    {early}\n"));
         worst = worse_exit_code(worst, 1);
     }
     worst
