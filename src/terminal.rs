@@ -7,7 +7,6 @@
 
 pub mod backdrop;
 pub mod cast;
-pub(crate) mod choices;
 pub mod clipboard;
 pub mod guard;
 pub mod input;

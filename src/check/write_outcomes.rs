@@ -17,20 +17,23 @@
 //! orders the writes, that counts only while some replica has one of the two in its log. Merged updates (counters, sets)
 //! are never superseded. The last three outcomes together are the lost writes of the ledger.
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum WriteOutcome {
-    /// A majority of its key's replicas show it, or some do and it is on its way to more.
-    Visible,
-    /// A later write was made on top of it.
-    Superseded,
-    /// A concurrent write replaced it silently.
-    Overwritten,
-    /// Only a minority shows it, or no replica does while it is on its way, kept as a hint or hidden by a winner.
-    Stranded,
-    /// A member of a replica set discarded it to follow its primary.
-    RolledBack,
-    /// It was lost for another reason.
-    Lost,
+use crate::base::choices;
+
+choices! {
+    pub enum WriteOutcome {
+        /// A majority of its key's replicas show it, or some do and it is on its way to more.
+        Visible "visible",
+        /// A later write was made on top of it.
+        Superseded "superseded",
+        /// A concurrent write replaced it silently.
+        Overwritten "overwritten while concurrent",
+        /// Only a minority shows it, or no replica does while it is on its way, kept as a hint or hidden by a winner.
+        Stranded "stranded",
+        /// A member of a replica set discarded it to follow its primary.
+        RolledBack "rolled back",
+        /// It was lost for another reason.
+        Lost "lost",
+    }
 }
 
 /// The number of acknowledged writes with each outcome.
@@ -44,22 +47,6 @@ pub struct WriteOutcomeCounts {
     pub lost: u64,
     /// Acknowledged and no longer followed: there were too many at a time.
     pub unfollowed: u64,
-}
-
-impl WriteOutcome {
-    pub const ALL: [Self; 6] =
-        [Self::Visible, Self::Superseded, Self::Overwritten, Self::Stranded, Self::RolledBack, Self::Lost];
-
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Visible => "visible",
-            Self::Superseded => "superseded",
-            Self::Overwritten => "overwritten while concurrent",
-            Self::Stranded => "stranded",
-            Self::RolledBack => "rolled back",
-            Self::Lost => "lost",
-        }
-    }
 }
 
 impl WriteOutcomeCounts {

@@ -54,7 +54,7 @@ fn named_rows(ranking: &CureRanking) -> Vec<NamedRow<'_>> {
     for group in ranking.cures.chunk_by(|a, b| a.effect == b.effect) {
         for (index, cure) in group.iter().enumerate() {
             let name = format!("{}. {}", rows.len(), cure.change.description);
-            let group = (index == 0).then(|| cure.effect.heading());
+            let group = (index == 0).then(|| cure.effect.name());
             rows.push(NamedRow { group, name, figures: &cure.figures });
         }
     }

@@ -1,6 +1,6 @@
 //! Recorded histories, their formats, and the limits for their files.
 
-use crate::check::history::RecordedOperation;
+use crate::{base::choices, check::history::RecordedOperation};
 
 /// The size limit for a file, in bytes.
 pub const MAX_BYTES: usize = 256 << 20;
@@ -21,27 +21,19 @@ pub struct RecordedHistory {
     pub skipped: usize,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum HistoryFormat {
-    /// Jepsen, Knossos, porcupine's key-value lines.
-    Edn,
-    /// Operations as Jepsen prints them, one on each line: its log, `history.txt`, the console.
-    JepsenLog,
-    Json,
-    /// Porcupine's operations, as the robustness tests of etcd write them.
-    Etcd,
+choices! {
+    pub enum HistoryFormat {
+        /// Jepsen, Knossos, porcupine's key-value lines.
+        Edn "edn",
+        /// Operations as Jepsen prints them, one on each line: its log, `history.txt`, the console.
+        JepsenLog "jepsen-log",
+        Json "json",
+        /// Porcupine's operations, as the robustness tests of etcd write them.
+        Etcd "etcd",
+    }
 }
 
 impl HistoryFormat {
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Edn => "edn",
-            Self::JepsenLog => "jepsen-log",
-            Self::Json => "json",
-            Self::Etcd => "etcd",
-        }
-    }
-
     /// What a reader must know to understand a verdict on this format.
     pub fn caveat(self) -> Option<&'static str> {
         (self == Self::Etcd).then_some(

@@ -3,6 +3,7 @@
 use super::{figure::Figure, pooled_figures::FigureEstimates};
 use crate::{
     action::{Command, RoutingPolicy, SessionGuarantee},
+    base::choices,
     scenario::{ClientSpec, PresetChange, Scenario, StepAction, systems::DatabaseSystem},
 };
 
@@ -22,19 +23,21 @@ pub struct RankedCure {
     pub effect: CureEffect,
 }
 
-/// Compares the numbers of anomalies and of errors in a run. "Fewer" and "more" mean: by more than chance explains.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum CureEffect {
-    /// It has fewer anomalies or errors, no anomaly at all, and not more errors.
-    Cures,
-    FewerAnomalies,
-    FewerAnomaliesMoreErrors,
-    /// The share of one kind of anomaly rises.
-    TradesAnomalies,
-    FewerErrors,
-    /// More steps fail or more runs are cut off, so the gain may come from a different story.
-    ChangesTheStory,
-    NoGain,
+choices! {
+    /// Compares the numbers of anomalies and of errors in a run. "Fewer" and "more" mean: by more than chance explains.
+    /// The name is the line above the changes with this effect.
+    pub enum CureEffect {
+        /// It has fewer anomalies or errors, no anomaly at all, and not more errors.
+        Cures "No anomaly left, the fastest first",
+        FewerAnomalies "Fewer anomalies",
+        FewerAnomaliesMoreErrors "Fewer anomalies, but more errors",
+        /// The share of one kind of anomaly rises.
+        TradesAnomalies "Less of one anomaly, more of another",
+        FewerErrors "Fewer errors, but no cure for the anomalies",
+        /// More steps fail or more runs are cut off, so the gain may come from a different story.
+        ChangesTheStory "Looks better, but the script no longer plays as written",
+        NoGain "No clear gain",
+    }
 }
 
 impl CureEffect {
@@ -59,19 +62,6 @@ impl CureEffect {
             Self::FewerAnomalies
         } else {
             Self::FewerErrors
-        }
-    }
-
-    /// The line above the changes with this effect.
-    pub fn heading(self) -> &'static str {
-        match self {
-            Self::Cures => "No anomaly left, the fastest first",
-            Self::FewerAnomalies => "Fewer anomalies",
-            Self::FewerAnomaliesMoreErrors => "Fewer anomalies, but more errors",
-            Self::FewerErrors => "Fewer errors, but no cure for the anomalies",
-            Self::TradesAnomalies => "Less of one anomaly, more of another",
-            Self::ChangesTheStory => "Looks better, but the script no longer plays as written",
-            Self::NoGain => "No clear gain",
         }
     }
 }

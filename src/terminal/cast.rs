@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use ratatui::layout::Size;
 
-use crate::terminal::choices::choices;
+use crate::base::choices;
 
 choices! {
     /// The file format.

@@ -73,8 +73,8 @@ fn a_gain_that_costs_the_story_or_another_anomaly_is_no_cure() {
         let group = text.split("\n\n").find(|group| group.contains(words)).expect(words);
         group.lines().next().unwrap_or_default().trim_end_matches(':').to_owned()
     };
-    assert_eq!(heading_of("patroni-follows-nobody", "failsafe_mode"), CureEffect::ChangesTheStory.heading());
-    assert_eq!(heading_of("redis-failover", "writes only while"), CureEffect::TradesAnomalies.heading());
+    assert_eq!(heading_of("patroni-follows-nobody", "failsafe_mode"), CureEffect::ChangesTheStory.name());
+    assert_eq!(heading_of("redis-failover", "writes only while"), CureEffect::TradesAnomalies.name());
 }
 
 #[test]

@@ -3,20 +3,22 @@
 use std::fmt;
 
 use super::term::HistoryValue;
+use crate::base::choices;
 
-/// The type of the objects in a history. It decides what an operation may return.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ObjectModel {
-    /// read, write
-    Register,
-    /// read, write, cas [old new]
-    CasRegister,
-    /// Strings by key: get, put, append
-    Kv,
-    /// add, remove, and read of all members
-    Set,
-    /// add of a whole number, and read of the sum
-    Counter,
+choices! {
+    /// The type of the objects in a history. It decides what an operation may return.
+    pub enum ObjectModel {
+        /// read, write
+        Register "register",
+        /// read, write, cas [old new]
+        CasRegister "cas-register",
+        /// Strings by key: get, put, append
+        Kv "kv",
+        /// add, remove, and read of all members
+        Set "set",
+        /// add of a whole number, and read of the sum
+        Counter "counter",
+    }
 }
 
 /// The value of every object at the beginning of a history.
@@ -117,18 +119,6 @@ pub struct OutcomeCounts {
 }
 
 impl ObjectModel {
-    pub const ALL: [Self; 5] = [Self::Register, Self::CasRegister, Self::Kv, Self::Set, Self::Counter];
-
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Register => "register",
-            Self::CasRegister => "cas-register",
-            Self::Kv => "kv",
-            Self::Set => "set",
-            Self::Counter => "counter",
-        }
-    }
-
     /// The value of an object at the beginning, unless the user gives another.
     pub fn initial(self) -> HistoryValue {
         match self {

@@ -19,7 +19,10 @@ use super::{
     search::LinearizationResult,
     witness::{self, Witness, shrink},
 };
-use crate::check::history::{History, ObjectHistory};
+use crate::{
+    base::choices,
+    check::history::{History, ObjectHistory},
+};
 
 /// The steps of the first round (more for a long history), and the factor from one round to the next.
 const FIRST_STEPS: u64 = 50_000;
@@ -45,13 +48,14 @@ pub enum ObjectVerdict {
     NothingObserved,
 }
 
-/// The condition on the order of the operations.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ConsistencyCheck {
-    /// Real time, key by key
-    Linearizable,
-    /// For each process what it did one after another, all keys together
-    Sequential,
+choices! {
+    /// The condition on the order of the operations.
+    pub enum ConsistencyCheck {
+        /// Real time, key by key
+        Linearizable "linearizable",
+        /// For each process what it did one after another, all keys together
+        Sequential "sequential",
+    }
 }
 
 /// A verdict for each object, in their order.
@@ -183,26 +187,19 @@ fn parallel_map<T: Sync, R: Send + Sync>(
     results.into_iter().filter_map(OnceLock::into_inner).collect()
 }
 
-/// The verdict on all objects together.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum OverallVerdict {
-    /// Every object that was read has an order.
-    Holds,
-    /// Some object has none.
-    Violated,
-    /// A search spent its budget, or nothing was ever read.
-    Unknown,
+choices! {
+    /// The verdict on all objects together.
+    pub enum OverallVerdict {
+        /// Every object that was read has an order.
+        Holds "holds",
+        /// Some object has none.
+        Violated "violated",
+        /// A search spent its budget, or nothing was ever read.
+        Unknown "unknown",
+    }
 }
 
 impl OverallVerdict {
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Holds => "holds",
-            Self::Violated => "violated",
-            Self::Unknown => "unknown",
-        }
-    }
-
     /// As a sentence.
     fn to_text(self, consistency: ConsistencyCheck) -> String {
         let what = match consistency {
@@ -213,15 +210,6 @@ impl OverallVerdict {
             Self::Holds => format!("holds: {what}"),
             Self::Violated => format!("violated: not {what}"),
             Self::Unknown => format!("unknown: it could not be told whether this is {what}"),
-        }
-    }
-}
-
-impl ConsistencyCheck {
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Linearizable => "linearizable",
-            Self::Sequential => "sequential",
         }
     }
 }

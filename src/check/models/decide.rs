@@ -6,28 +6,20 @@ use std::{cmp::Reverse, collections::BTreeSet};
 use super::register_history::{
     Cycle, PartialOrder, RegisterAction, RegisterOperation, session_order, set_bits,
 };
-use crate::check::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, search_order};
+use crate::{
+    base::choices,
+    check::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, search_order},
+};
 
-/// What an order of operations must keep, the weakest first: what breaks one breaks those after it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum ConsistencyModel {
-    /// For each session an order of all writes and its own reads that keeps every session's order.
-    Pram,
-    /// The same, and each write also comes after everything that its writer had read, directly or through others.
-    Causal,
-    /// One order of everything that keeps every session's order.
-    Sequential,
-}
-
-impl ConsistencyModel {
-    pub const ALL: [Self; 3] = [Self::Pram, Self::Causal, Self::Sequential];
-
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Pram => "PRAM",
-            Self::Causal => "causal",
-            Self::Sequential => "sequential",
-        }
+choices! {
+    /// What an order of operations must keep, the weakest first: what breaks one breaks those after it.
+    pub enum ConsistencyModel {
+        /// For each session an order of all writes and its own reads that keeps every session's order.
+        Pram "PRAM",
+        /// The same, and each write also comes after everything that its writer had read, directly or through others.
+        Causal "causal",
+        /// One order of everything that keeps every session's order.
+        Sequential "sequential",
     }
 }
 

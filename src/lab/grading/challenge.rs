@@ -5,7 +5,7 @@ use std::sync::Arc;
 use unicode_normalization::UnicodeNormalization as _;
 
 use crate::{
-    base::{RandomPurpose, Seed, SimDuration},
+    base::{RandomPurpose, Seed, SimDuration, choices},
     check::{Verdict, pluralize},
     lab::{
         Timeline,
@@ -13,7 +13,6 @@ use crate::{
         step_parts::step_command,
     },
     scenario::{Goal, Scenario, ScriptStep, StepAction},
-    terminal::choices::choices,
 };
 
 use super::submission::{SubmissionProblem, SubmissionReader};

@@ -11,9 +11,8 @@ use thiserror::Error;
 
 use super::json_patch::{self, JsonChange};
 use crate::{
-    base::{RunPosition, Seed, SimDuration},
+    base::{RunPosition, Seed, SimDuration, choices},
     scenario::{Scenario, ScriptStep, StepAction, StepTiming, file::to_inline_yaml},
-    terminal::choices::choices,
     timeline::LoggedCommand,
 };
 

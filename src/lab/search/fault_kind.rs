@@ -2,7 +2,7 @@
 
 use crate::{
     action::{Command, NodeFault},
-    terminal::choices::choices,
+    base::choices,
 };
 
 choices! {

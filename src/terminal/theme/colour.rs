@@ -4,7 +4,7 @@
 
 use std::{borrow::Cow, sync::LazyLock};
 
-use crate::terminal::choices::choices;
+use crate::base::choices;
 use ratatui::style::Color;
 
 use serde_json::{Map, Value};

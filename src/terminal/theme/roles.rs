@@ -2,7 +2,7 @@
 
 use ratatui::style::{Color, Modifier, Style};
 
-use crate::terminal::choices::choices;
+use crate::base::choices;
 
 use super::colour::{BackgroundKind, ColourByDepth, ColourDepth, Hue, value_style};
 

@@ -3,8 +3,8 @@
 use std::fmt;
 
 use crate::{
+    base::choices,
     system::events::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers},
-    terminal::choices::choices,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,9 +3,10 @@
 use std::{sync::Arc, time::Duration};
 
 use crate::{
+    base::choices,
     lab::ServerInfo,
     system::{FRAME_INTERVAL, IS_WEB_PAGE},
-    terminal::{cast::AsciicastVersion, choices::choices, guard::MouseCapture},
+    terminal::{cast::AsciicastVersion, guard::MouseCapture},
 };
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -272,7 +272,7 @@ fn cure_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     };
     let mut entries = Vec::new();
     for group in ranking.cures.chunk_by(|a, b| a.effect == b.effect) {
-        entries.push(ListEntry::heading(group[0].effect.heading()));
+        entries.push(ListEntry::heading(group[0].effect.name()));
         entries.extend(group.iter().map(|cure| change_entry(cure.change.clone())));
     }
     entries

@@ -1,8 +1,8 @@
 //! The only list of all views, in the order of `Tab`: description, name, state and key.
 
 use crate::{
+    base::choices,
     system::events::KeyCode,
-    terminal::choices::choices,
     tui::registry::{KeyChord, KeymapLayer},
 };
 

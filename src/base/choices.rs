@@ -1,6 +1,7 @@
-//! Options with a name, in the order in which a key goes through them.
+//! Enums whose variants have a name and an order, such as the options that a key goes through.
 
 /// `/// What it is` above `Variant "name",`. An enum without names gets only `ALL`.
+#[macro_export]
 macro_rules! choices {
     ($(#[$about:meta])* pub enum $choice:ident { $($(#[$of:meta])* $variant:ident,)* }) => {
         $(#[$about])*
@@ -28,4 +29,4 @@ macro_rules! choices {
         }
     };
 }
-pub(crate) use choices;
+pub use choices;
