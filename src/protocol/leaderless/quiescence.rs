@@ -115,7 +115,16 @@ impl Simulation {
     /// frozen replica included; in a write or hint that a replica will send; or held back until its
     /// dependencies come. Anti-entropy does not count.
     pub fn may_still_spread(&self, write: &Version) -> bool {
-        let rules = &self.settings().protocol;
+        let (settings, rules) = (self.settings(), &self.settings().protocol);
+        // Mostly later writes have beaten it everywhere. That needs no search of the messages.
+        let is_plain =
+            settings.conflict_resolution(write.key).uses_timestamps() && !settings.is_crdt(write.key);
+        if is_plain
+            && settings.leaderless().is_some()
+            && self.owners(write.key).all(|it| self.reflects(it, write))
+        {
+            return false;
+        }
         // As `is_new_to`, once all dependencies have come.
         let is_new =
             |node, key, held: &KeyState| self.is_owner(node, key) && self.would_store(node, key, held);
