@@ -72,7 +72,7 @@ impl DependencyCheck<'_> {
     }
 
     /// The dependencies that must come before the replica may show `held`.
-    pub(crate) fn blocked_by(self, held: &KeyState) -> impl Iterator<Item = &Arc<Version>> {
+    pub(crate) fn blocked_by(self, held: &KeyState) -> impl DoubleEndedIterator<Item = &Arc<Version>> {
         let is_news = move |it: &&Arc<Version>| {
             !self.store.held(it.key).reflects(it, self.settings.conflict_resolution(it.key))
         };
@@ -84,8 +84,9 @@ impl DependencyCheck<'_> {
         })
     }
 
+    /// The newest dependencies are the most likely to be missing.
     fn may_show(self, held: &KeyState) -> bool {
-        self.blocked_by(held).next().is_none()
+        self.blocked_by(held).next_back().is_none()
     }
 
     /// The part of `held` that the replica may show at once.
@@ -114,9 +115,8 @@ impl DependencyCheck<'_> {
                     states
                         .any(|(key, held)| key == dependency.key && has_seen(held, dependency, self.settings))
                 };
-                let blocked = || self.blocked_by(all[index].1);
-                let known = blocked().find(|it| missing.contains(&Arc::as_ptr(it)));
-                if let Some(dependency) = known.or_else(|| blocked().find(|it| !brings(it))) {
+                let is_missing = |it: &&Arc<Version>| missing.contains(&Arc::as_ptr(it)) || !brings(it);
+                if let Some(dependency) = self.blocked_by(all[index].1).rfind(is_missing) {
                     missing.insert(Arc::as_ptr(dependency));
                     free.retain(|other| *other != index);
                 }
