@@ -227,6 +227,7 @@ fn the_old_word_for_a_partition_means_the_same() {
 fn a_write_is_lost_in_the_step_that_removes_its_last_useful_copy() {
     for (preset, by) in [
         (case!("ledger-lost-late"), SimTime::ZERO + SimDuration::millis(500)),
+        (case!("ledger-lost-late-elsewhere"), SimTime::ZERO + SimDuration::millis(500)),
         (case!("ledger-lost-untold"), SimTime::ZERO + SimDuration::secs(21)),
     ] {
         let report = play(preset);

@@ -117,12 +117,11 @@ impl Simulation {
     pub fn may_still_spread(&self, write: &Version) -> bool {
         let (settings, rules) = (self.settings(), &self.settings().protocol);
         // Mostly later writes have beaten it everywhere. That needs no search of the messages.
-        let is_plain =
-            settings.conflict_resolution(write.key).uses_timestamps() && !settings.is_crdt(write.key);
-        if is_plain
-            && settings.leaderless().is_some()
-            && self.owners(write.key).all(|it| self.reflects(it, write))
-        {
+        let is_later = |held: &Version| held.last_write_order(write).is_gt();
+        let has_beaten = |node| matches!(self.held(node, write.key), KeyState::One(held) if is_later(held));
+        let is_by_stamp =
+            settings.leaderless().is_some() && settings.conflict_resolution(write.key).uses_timestamps();
+        if is_by_stamp && self.owners(write.key).all(has_beaten) {
             return false;
         }
         // As `is_new_to`, once all dependencies have come.
@@ -135,10 +134,10 @@ impl Simulation {
             ProtocolMessage::Leaderless(Message::Write { key, held, instead_of: Some(target), .. }) => {
                 is_new(*target, *key, held)
             }
-            // An exchange of many keys may bring new data, and still be too late for this write.
+            // An exchange of many keys may bring new data to a replica that has no use for this write.
             ProtocolMessage::Leaderless(
                 Message::Sync { contents, .. } | Message::SyncReply { contents, .. },
-            ) if self.reflects(message.to, write) => {
+            ) if self.reflects(message.to, write) || !self.is_owner(message.to, write.key) => {
                 contents.iter().any(|(key, held)| *key == write.key && is_new(message.to, *key, held))
             }
             _ => self.brings_new_data(message, is_new),
