@@ -118,6 +118,9 @@ impl Laboratory {
         self.advance_comparison(self.slice.map_or(usize::MAX, |slice| 3 * slice));
         let other_run = self.comparison.as_mut().filter(|run| !run.lags);
         let comparison = other_run.map(|run| Arc::new(run.snapshot(&self.timeline, self.focus, self.clock)));
+        if self.clock == ClockState::Stopped {
+            self.timeline.share_state();
+        }
         let instant = Snapshot::of(&self.timeline, self.focus, &mut self.cache);
         let run = &instant.run;
         // The judge must see new operations before the run forgets them. It has seen those of the past.

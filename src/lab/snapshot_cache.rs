@@ -113,6 +113,9 @@ mod tests {
                     write(&mut timeline, "green");
                 }),
             }
+            if round % 3 > 0 {
+                timeline.share_state();
+            }
             let (copy, expected) = (cache.copy_of(&timeline), contents(&timeline));
             assert!(contents(&copy) == expected, "round {round}");
             in_use.extend((round % 7 < 2).then_some((copy, expected)));

@@ -16,7 +16,7 @@ use crate::{
 use super::{
     journal::FactJournal,
     keyframes::{Keyframe, Keyframes},
-    run_state::RunState,
+    run_state::{LiveState, RunState},
 };
 
 /// A command and the position `at` which it was given. A journal leaves out the fields that a replay finds again.
@@ -91,7 +91,7 @@ const MAX_COMMANDS: usize = 100_000;
 pub struct Timeline {
     pub(super) seed: Seed,
     /// Some kilobytes, which need not move with the timeline.
-    pub(super) live: Box<RunState>,
+    pub(super) live: LiveState,
     pub(super) log: Vec<LoggedCommand>,
     /// How many commands of the log lie before the playhead.
     pub(super) cursor: usize,
@@ -123,7 +123,7 @@ impl Timeline {
         let at = beginning.at;
         Self {
             seed,
-            live: Box::new(beginning.restore()),
+            live: LiveState::new(beginning.restore()),
             log: Vec::with_capacity(16),
             cursor: beginning.cursor,
             end: at,
@@ -392,13 +392,14 @@ impl Timeline {
     #[expect(clippy::inline_always, reason = "most steps are hardly longer than a call")]
     #[inline(always)]
     fn record_step(&mut self, start: usize) {
-        self.journal.end_step(start, |records| self.live.observe_step(records));
-        let here = self.position();
+        let live = &mut *self.live;
+        self.journal.end_step(start, |records| live.observe_step(records));
+        let here = live.simulation.position();
         // No time runs backwards from one step to the next.
         if here.step > self.end.step {
             self.end = here;
         }
-        if self.keyframes.should_keep(&self.live, self.end.step) {
+        if self.keyframes.should_keep(live, self.end.step) {
             self.add_keyframe();
         }
     }

@@ -3,6 +3,11 @@
 use super::command_log::Timeline;
 
 impl Timeline {
+    /// Copies will share the state until the next step. If a seek comes first, nobody has to clone it.
+    pub fn share_state(&mut self) {
+        self.live.share();
+    }
+
     /// `earlier` is a copy of this timeline that nobody needs any more. With it, only the new commands are cloned.
     #[must_use]
     pub fn copy(&self, earlier: Option<Self>) -> Self {

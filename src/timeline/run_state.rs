@@ -1,5 +1,10 @@
 //! The complete state of a run, and how it follows the records of a step.
 
+use std::{
+    ops::{Deref, DerefMut},
+    sync::Arc,
+};
+
 use crate::{
     check::{Ledger, Meters, run_history::Recorder},
     protocol::MessageKind,
@@ -14,6 +19,44 @@ pub struct RunState {
     pub meters: Meters,
     /// The newest part of its history.
     pub recorder: Recorder,
+}
+
+/// The state at the playhead. It is the timeline's own, or shared with copies until its next change.
+#[derive(Debug, Clone)]
+pub(super) struct LiveState {
+    own: Option<Box<RunState>>,
+    shared: Option<Arc<RunState>>,
+}
+
+impl LiveState {
+    pub(super) fn new(state: RunState) -> Self {
+        Self { own: Some(Box::new(state)), shared: None }
+    }
+
+    pub(super) fn share(&mut self) {
+        self.shared = self.own.take().map(Arc::from).or(self.shared.take());
+    }
+}
+
+impl Deref for LiveState {
+    type Target = RunState;
+
+    #[inline]
+    fn deref(&self) -> &RunState {
+        self.own.as_deref().unwrap_or_else(|| self.shared.as_deref().expect("one of the two"))
+    }
+}
+
+impl DerefMut for LiveState {
+    #[inline]
+    fn deref_mut(&mut self) -> &mut RunState {
+        self.own.get_or_insert_with(|| unshare(self.shared.take()))
+    }
+}
+
+#[cold]
+fn unshare(shared: Option<Arc<RunState>>) -> Box<RunState> {
+    Box::new(Arc::unwrap_or_clone(shared.expect("one of the two")))
 }
 
 impl RunState {

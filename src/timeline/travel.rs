@@ -4,6 +4,7 @@ use super::{
     command_log::{CannotTravel, Timeline},
     journal::FactJournal,
     keyframes::{INTERVAL, MAX_INTERVAL},
+    run_state::LiveState,
 };
 use crate::{
     base::{RunPosition, SimTime},
@@ -172,7 +173,7 @@ impl Timeline {
             self.anomalies_at_end = Some(self.live.ledger.anomalies().clone());
         }
         let frame = self.keyframes.resume_at(index);
-        *self.live = frame.restore();
+        self.live = LiveState::new(frame.restore());
         self.cursor = frame.cursor;
         let (own, step) = (self.journal.complete_since(), frame.step());
         match frame.journal() {
