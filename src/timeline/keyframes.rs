@@ -36,9 +36,9 @@ pub(super) struct Keyframes {
     next: u64,
 }
 
-/// The fewest steps between two keyframes; for a large state, an eighth of its weight.
+/// The fewest steps between two keyframes. For a large state: an eighth of its weight in the past, half of it at the end of the line.
 pub(super) const INTERVAL: u64 = 1_024;
-/// At the end of the line keyframes are eight times as far apart, up to this number of steps: a first seek repeats them in 30 ms.
+/// At the end of the line keyframes are four times the weight apart, up to this number of steps: a first seek repeats them in 30 ms.
 pub(super) const MAX_INTERVAL: u64 = 60_000;
 /// After a seek the journal reaches back at least this many steps.
 pub(super) const LOOKBACK: u64 = 2_048;
@@ -103,8 +103,8 @@ impl Keyframes {
     #[inline(never)]
     fn is_due(&mut self, state: &RunState, end: u64) -> bool {
         let (step, weight) = (state.simulation.position().step, state.weight());
-        let sparse = if step < end { 0 } else { MAX_INTERVAL.min(4 * weight) };
-        let (interval, before) = (sparse.max(weight / 8).max(INTERVAL), self.index_at_step(step));
+        let sparse = if step < end { weight / 8 } else { MAX_INTERVAL.min(4 * weight).max(weight / 2) };
+        let (interval, before) = (sparse.max(INTERVAL), self.index_at_step(step));
         self.next = self.frames[before].step() + interval;
         if let Some(after) =
             self.frames.get(before + 1).filter(|after| after.step() < self.next.max(step) + interval / 2)
